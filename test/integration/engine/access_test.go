@@ -49,7 +49,7 @@ func (fx *fixture) readAndTrack(c *engine.Controller, xr types.NamespacedName, r
 		}
 		required = append(required, requires(ref))
 	}
-	c.For(xr).Track(nil, required)
+	c.Begin(xr).Track(nil, required)
 	fx.flush(c, marker)
 }
 
@@ -94,7 +94,7 @@ func TestChangeDuringFirstReconcileIsNotMissed(t *testing.T) {
 		if name != xr {
 			return
 		}
-		informer, err := c.For(xr).Require(t.Context(), requires(ref))
+		informer, err := c.Begin(xr).Require(t.Context(), requires(ref))
 		if err != nil {
 			return // enqueued again after the sync
 		}
@@ -102,7 +102,7 @@ func TestChangeDuringFirstReconcileIsNotMissed(t *testing.T) {
 		if seen.Swap(value) == nil {
 			fx.write(secret, "value", "bmV3")
 		}
-		c.For(xr).Track(nil, []dependency.Requirement{requires(ref)})
+		c.Begin(xr).Track(nil, []dependency.Requirement{requires(ref)})
 	})
 	fx.create(configMaps, ns, "xr", nil)
 	fx.eventually(func() bool { return seen.Load() == "bmV3" }, func() string { return "the XR did not see the update" })
@@ -193,7 +193,7 @@ func TestReadOutsidePolicySelectionIsForbidden(t *testing.T) {
 	}
 	_, errOutside := informer.Read(t.Context(), ns, "outside")
 	_, errZone := informer.ReadAll(t.Context(), ns, map[string]string{"zone": "x"})
-	_, errComposed := c.For(someXR).Depend(t.Context(), named(configMaps, ns, "composed"))
+	_, errComposed := c.Begin(someXR).Depend(t.Context(), named(configMaps, ns, "composed"))
 	for _, err := range []error{errOutside, errZone, errComposed} {
 		assertForbidden(t, err, `WatchPolicy "pools"`, "with labels pool=a")
 	}
@@ -261,7 +261,7 @@ func TestChangeDuringInformerReplacementIsNotMissed(t *testing.T) {
 		if name != xr {
 			return
 		}
-		informer, err := c.For(xr).Require(t.Context(), requires(first))
+		informer, err := c.Begin(xr).Require(t.Context(), requires(first))
 		if err != nil {
 			return // enqueued again after the sync
 		}
@@ -270,16 +270,16 @@ func TestChangeDuringInformerReplacementIsNotMissed(t *testing.T) {
 			isFirst = false
 			fx.setPolicy(&store.Policy{Mode: store.Projected, CacheBytes: store.DefaultCacheBytes})
 			fx.waitForState(configMaps, watch.Starting)
-			if tracked := c.For(xr).TrackedObjects(); len(tracked) != 1 {
+			if tracked := c.Begin(xr).TrackedObjects(); len(tracked) != 1 {
 				t.Errorf("got tracked objects %v during the replacement, want %s", tracked, first)
 			}
 			fx.write(obj, "value", "new")
 		}
-		if _, err := c.For(xr).Require(t.Context(), requires(second)); err != nil {
-			c.For(xr).Fail()
+		if _, err := c.Begin(xr).Require(t.Context(), requires(second)); err != nil {
+			c.Begin(xr).Fail()
 			return
 		}
-		c.For(xr).Track(nil, []dependency.Requirement{requires(first), requires(second)})
+		c.Begin(xr).Track(nil, []dependency.Requirement{requires(first), requires(second)})
 		seen.Store(value)
 	})
 	fx.create(secrets, ns, "xr", nil)

@@ -33,7 +33,7 @@ func TestAttachmentIsReleasedWithEntry(t *testing.T) {
 		// replaced is true if the XR exists afterwards, and must get a new Attachment.
 		replaced bool
 	}{
-		"Deleted": {releases: 1, act: func(l *loopFixture) { l.c.For(l.name).Forget() }},
+		"Deleted": {releases: 1, act: func(l *loopFixture) { l.c.Begin(l.name).Forget() }},
 		"Recreated": {releases: 1, replaced: true, act: func(l *loopFixture) {
 			must(l.t, l.client.Delete(l.t.Context(), l.obj))
 			l.create(configMaps, l.name.Namespace, l.name.Name, nil)
@@ -42,9 +42,14 @@ func TestAttachmentIsReleasedWithEntry(t *testing.T) {
 				return obj != nil && obj.GetUID() != l.obj.GetUID()
 			}, func() string { return "the informer never saw the other XR" })
 		}},
-		"Removed":             {releases: 1, act: func(l *loopFixture) { l.engine.Remove(id); l.engine.Remove(id) }},
-		"Restarted":           {replaced: true, act: restart},
-		"DeletedWhileStopped": {releases: 1, act: func(l *loopFixture) { restart(l); l.c.For(l.name).Forget() }},
+		"Removed":   {releases: 1, act: func(l *loopFixture) { l.engine.Remove(id); l.engine.Remove(id) }},
+		"Restarted": {replaced: true, act: restart},
+		"DeletedWhileStopped": {releases: 1, act: func(l *loopFixture) {
+			l.engine.Stop(id)
+			must(l.t, l.client.Delete(l.t.Context(), l.obj))
+			restart(l)
+			l.c.Begin(l.name).Forget()
+		}},
 		"RestartedAndRemoved": {releases: 1, act: func(l *loopFixture) { restart(l); l.engine.Remove(id) }},
 	} {
 		t.Run(name, func(t *testing.T) {

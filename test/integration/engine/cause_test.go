@@ -27,10 +27,10 @@ func TestCauseIsFirstEvent(t *testing.T) {
 	fx.waitForState(configMaps, watch.Active) // XRs in the initial list have no cause
 	fx.create(configMaps, ns, "xr", nil)
 	fx.expect(name)
-	if cause := c.For(name).Cause(); cause == nil || cause.String() != "ConfigMap "+ns+"/xr" {
+	if cause := c.Begin(name).Cause(); cause == nil || cause.String() != "ConfigMap "+ns+"/xr" {
 		t.Errorf("got cause %v, want the new XR", cause)
 	}
-	if cause := c.For(name).Cause(); cause != nil {
+	if cause := c.Begin(name).Cause(); cause != nil {
 		t.Errorf("cause %v was not cleared", cause)
 	}
 
@@ -43,19 +43,19 @@ func TestCauseIsFirstEvent(t *testing.T) {
 		fx.create(secrets, ns, required, nil)
 		fx.expect(someXR)
 	}
-	aborted := c.For(someXR)
+	aborted := c.Begin(someXR)
 	cause := aborted.Cause()
 	if cause == nil || cause.String() != "Secret "+ns+"/first" {
 		t.Errorf("got cause %v, want the first Secret", cause)
 	}
 	aborted.Finish(engine.Outcome{Aborted: true})
-	if got := c.For(someXR).Cause(); got != cause {
+	if got := c.Begin(someXR).Cause(); got != cause {
 		t.Errorf("got restored cause %v, want %v", got, cause)
 	}
 
 	c.Enqueue(someXR)
 	fx.expect(someXR)
-	if cause := c.For(someXR).Cause(); cause != nil {
+	if cause := c.Begin(someXR).Cause(); cause != nil {
 		t.Errorf("got cause %v, want nil", cause)
 	}
 }
@@ -81,14 +81,14 @@ func TestCausePrefersExternalChangeToOwnWrite(t *testing.T) {
 	fx.expect(xr)
 	fx.create(configMaps, ns, "other", nil)
 	fx.expect(xr)
-	if cause := c.For(xr).Cause(); cause == nil || cause.Object.Name != "required" {
+	if cause := c.Begin(xr).Cause(); cause == nil || cause.Object.Name != "required" {
 		t.Errorf("got cause %v, want the first object that the XR does not compose", cause)
 	}
 
 	composed.SetLabels(map[string]string{"changed": "true"})
 	must(t, fx.client.Update(t.Context(), composed))
 	fx.expect(xr)
-	if cause := c.For(xr).Cause(); cause == nil || cause.Object.Name != "composed" {
+	if cause := c.Begin(xr).Cause(); cause == nil || cause.Object.Name != "composed" {
 		t.Errorf("got cause %v, want the composed resource", cause)
 	}
 }
@@ -123,8 +123,9 @@ func TestControllerMetricsLifecycle(t *testing.T) {
 	fx.create(configMaps, ns, "a", nil)
 	fx.create(configMaps, ns, "b", nil) // not referenced
 	fx.expect(someXR)
-	c.For(someXR).Cause()
-	c.For(someXR).Finish(engine.Outcome{Result: "synced"})
+	r := c.Begin(someXR)
+	r.Cause()
+	r.Finish(engine.Outcome{Result: "synced"})
 	want := map[string]float64{
 		"crosswatch_events_matched_total":       1,
 		"circuit_breaker_events_total":          1,

@@ -32,6 +32,8 @@ type loopFixture struct {
 	obj       *unstructured.Unstructured // the XR
 	contested *unstructured.Unstructured
 	times     int
+	// circuit returns the current state without starting a reconcile, which would change it.
+	circuit func() engine.Circuit
 }
 
 // withoutRefill makes the circuit open after a fixed number of writes, and stay open, at any speed.
@@ -44,7 +46,7 @@ func newOpenCircuit(t *testing.T, controller string, settings ...func(*engine.Co
 	t.Helper()
 	l := newLoopFixture(t, controller, settings...)
 	l.reconcile(l.contested)
-	for !l.c.For(l.name).Circuit().Open {
+	for !l.circuit().Open {
 		l.change(l.contested)
 		l.reconcile(l.contested)
 	}
@@ -59,7 +61,7 @@ func newLoopFixture(t *testing.T, controller string, settings ...func(*engine.Co
 	fx.waitForState(configMaps, watch.Active)
 	l.obj = fx.create(configMaps, ns, "xr", nil)
 	fx.expect(l.name)
-	l.c.Begin(l.name)
+	l.circuit = l.c.Begin(l.name).Circuit
 	fx.require(l.c, l.name, requires(named(secrets, ns, "contested")))
 	l.contested = fx.create(secrets, ns, "contested", nil)
 	return l
@@ -98,7 +100,7 @@ func writes(objects ...*unstructured.Unstructured) []dependency.Write {
 func TestCircuitReportsLoopObject(t *testing.T) {
 	l := newOpenCircuit(t, "names", withoutRefill)
 	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "contested"}}, Rewritten: true, Unstable: true}
-	if diff := cmp.Diff(want, l.c.For(l.name).Circuit().Loop); diff != "" {
+	if diff := cmp.Diff(want, l.circuit().Loop); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if l.times > 10 {
@@ -133,7 +135,7 @@ func TestCircuitReportsDriftCorrectedObject(t *testing.T) {
 	l := newLoopFixture(t, "restores", withoutRefill)
 	restored := named(secrets, l.name.Namespace, "restored")
 	other := dependency.Write{Reference: named(secrets, l.name.Namespace, "other")}
-	for !l.c.For(l.name).Circuit().Open {
+	for !l.circuit().Open {
 		l.expect(l.name)
 		r := l.c.Begin(l.name)
 		r.Cause()
@@ -141,7 +143,7 @@ func TestCircuitReportsDriftCorrectedObject(t *testing.T) {
 		l.change(l.contested)
 	}
 	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "restored"}}, Rewritten: true}
-	if diff := cmp.Diff(want, l.c.For(l.name).Circuit().Loop); diff != "" {
+	if diff := cmp.Diff(want, l.circuit().Loop); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -154,7 +156,7 @@ func TestDriftCorrectionWithoutEventIsCharged(t *testing.T) {
 		for range 100 {
 			l.c.Begin(l.name).Finish(engine.Outcome{Writes: []dependency.Write{write}})
 		}
-		if open := l.c.For(l.name).Circuit().Open; open != write.DriftCorrected {
+		if open := l.circuit().Open; open != write.DriftCorrected {
 			t.Errorf("the circuit is open: %v, after writes that correct drift: %v", open, write.DriftCorrected)
 		}
 	}
@@ -164,13 +166,13 @@ func TestOpenCircuitDelaysEvents(t *testing.T) {
 	// The reconcile that checks for recovery has no cause, and must not precede the event's.
 	l := newOpenCircuit(t, "waits", func(c *engine.Config) { c.Breaker.Recovery = time.Hour })
 	start := time.Now()
-	wait := l.c.For(l.name).Circuit().Wait
+	wait := l.circuit().Wait
 	l.change(l.contested)
 	l.expect(l.name)
 	if took := time.Since(start); took < wait-10*time.Millisecond {
 		t.Errorf("reconciled after %s, want %s", took, wait)
 	}
-	if cause := l.c.For(l.name).Cause(); cause == nil || cause.Object.Name != "contested" {
+	if cause := l.c.Begin(l.name).Cause(); cause == nil || cause.Object.Name != "contested" {
 		t.Errorf("got cause %v, want the changed Secret", cause)
 	}
 }
@@ -207,11 +209,10 @@ func TestExemptWritesAreNotCharged(t *testing.T) {
 func TestCircuitClosesWithoutEvents(t *testing.T) {
 	l := newOpenCircuit(t, "ends")
 	l.expect(l.name)
-	l.c.Begin(l.name)
-	if cause := l.c.For(l.name).Cause(); cause != nil {
+	if cause := l.c.Begin(l.name).Cause(); cause != nil {
 		t.Errorf("got cause %v, want nil", cause)
 	}
-	if l.c.For(l.name).Circuit().Open {
+	if l.circuit().Open {
 		t.Error("the circuit is still open after the reconcile")
 	}
 	series := l.seriesOf("controller", "composite/ends")
@@ -223,7 +224,7 @@ func TestCircuitClosesWithoutEvents(t *testing.T) {
 // Circuit breaker state is deleted with the XR.
 func TestRecreatedXRHasClosedCircuit(t *testing.T) {
 	for name, act := range map[string]func(*loopFixture){
-		"DeletionReconciled": func(l *loopFixture) { l.c.For(l.name).Forget() },
+		"DeletionReconciled": func(l *loopFixture) { l.c.Begin(l.name).Forget() },
 		"Recreated": func(l *loopFixture) {
 			must(l.t, l.client.Delete(l.t.Context(), l.obj))
 			l.create(configMaps, l.name.Namespace, l.name.Name, nil)
@@ -236,7 +237,7 @@ func TestRecreatedXRHasClosedCircuit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newOpenCircuit(t, "forgets", withoutRefill)
 			act(l)
-			if l.c.For(l.name).Circuit().Open {
+			if l.circuit().Open {
 				t.Error("the circuit is open")
 			}
 			if open := l.seriesOf("controller", "composite/forgets")["crosswatch_circuits_open"]; open != 0 {
@@ -254,7 +255,7 @@ func TestCircuitChargesOnlyEventTriggeredWrites(t *testing.T) {
 	obj := fx.create(configMaps, ns, "xr", nil)
 	l := &loopFixture{fixture: fx, c: c, name: types.NamespacedName{Namespace: ns, Name: "xr"}, obj: obj}
 	fx.expect(l.name)
-	c.For(l.name).Cause()
+	c.Begin(l.name).Cause()
 	for range 10 {
 		c.Enqueue(l.name)
 		l.reconcile(obj)
@@ -263,7 +264,7 @@ func TestCircuitChargesOnlyEventTriggeredWrites(t *testing.T) {
 		l.change(obj)
 		l.reconcile()
 	}
-	if c.For(l.name).Circuit().Open {
+	if c.Begin(l.name).Circuit().Open {
 		t.Error("the circuit opened")
 	}
 }
@@ -319,10 +320,10 @@ func TestQueuePrioritizesAndCoalescesEvents(t *testing.T) {
 		must(t, fx.client.Update(t.Context(), hot))
 	}
 	fx.eventually(func() bool { return informer.Get(ns, "hot").GetResourceVersion() == hot.GetResourceVersion() }, func() string { return "the updates did not reach the cache" })
-	fx.eventually(func() bool { return engine.HavePendingCauses(c, all) }, func() string { return "the updates did not enqueue the XRs" })
+	fx.eventually(func() bool { return fx.engine.Unfinished()[ns] == fanOut }, func() string { return "the updates did not enqueue the XRs" })
 	written.Object["data"] = map[string]any{"status": "eA=="}
 	must(t, fx.client.Update(t.Context(), written))
-	fx.eventually(func() bool { return engine.HavePendingCauses(c, []types.NamespacedName{writer}) }, func() string { return "the XR's own write did not enqueue it" })
+	fx.eventually(func() bool { return fx.engine.Unfinished()[ns] == fanOut+1 }, func() string { return "the XR's own write did not enqueue it" })
 	alone := types.NamespacedName{Namespace: ns, Name: "alone"}
 	c.Enqueue(alone)
 

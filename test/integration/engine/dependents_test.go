@@ -33,14 +33,14 @@ func (fx *fixture) reconcile(c *engine.Controller, xr types.NamespacedName, comp
 	for _, ref := range composed {
 		var err error
 		fx.eventually(func() bool {
-			_, err = c.For(xr).Depend(fx.t.Context(), ref)
+			_, err = c.Begin(xr).Depend(fx.t.Context(), ref)
 			return err == nil
 		}, func() string { return err.Error() })
 	}
 	for _, r := range required {
 		fx.require(c, xr, r)
 	}
-	c.For(xr).Track(composed, required)
+	c.Begin(xr).Track(composed, required)
 }
 
 func namesIn(d engine.Dependents) []types.NamespacedName {
@@ -116,7 +116,7 @@ func TestReferencedNotifiesOnChange(t *testing.T) {
 	}
 
 	_, changed = fx.engine.Referenced()
-	c.For(someXR).Forget()
+	c.Begin(someXR).Forget()
 	fx.engine.Sweep()
 	<-changed
 	if got := referenced(); len(got) != 0 {

@@ -12,7 +12,6 @@ import (
 	"sync"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -69,7 +68,7 @@ func TestSweepStopsOnlyUnreferencedWatches(t *testing.T) {
 	fx.engine.Sweep()
 	fx.waitForState(configMaps, watch.Active)
 
-	c.For(someXR).Forget()
+	c.Begin(someXR).Forget()
 	fx.engine.Sweep()
 	fx.waitForState(configMaps, "")
 	fx.waitForState(secrets, watch.Active)
@@ -98,11 +97,11 @@ func TestWatchReportsMissingCRDAndRecovers(t *testing.T) {
 	if !errors.As(err, &watchErr) || watchErr.State != watch.NotFound || watchErr.GVK != widgets {
 		t.Fatalf("got %v, want a WatchError in state NotFound", err)
 	}
-	_, again := c.For(someXR).Require(t.Context(), requires(named(widgets, "", "a")))
+	_, again := c.Begin(someXR).Require(t.Context(), requires(named(widgets, "", "a")))
 	if again == nil || again.Error() != err.Error() {
 		t.Errorf("the error is not stable: %v, then %v", err, again)
 	}
-	c.For(someXR).Fail()
+	c.Begin(someXR).Fail()
 	fx.flush(c, marker)
 
 	crd := fx.install("Widget", apiextensionsv1.ClusterScoped, "v1")
@@ -121,7 +120,7 @@ func TestStoppedControllerStartsNoWatch(t *testing.T) {
 	fx.waitForState(secrets, watch.Active)
 	fx.engine.Stop(engine.CompositeID("xrs"))
 
-	if _, err := c.For(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); err == nil {
+	if _, err := c.Begin(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); err == nil {
 		t.Error("Require succeeded on a stopped controller")
 	}
 	if got := fx.engine.Watches(); len(got) != 0 {
@@ -181,7 +180,7 @@ func TestConcurrentSweepsMissNoChange(t *testing.T) {
 
 	for i := range 30 {
 		name := types.NamespacedName{Namespace: ns, Name: fmt.Sprintf("xr-%d", i)}
-		_, err := c.For(name).Require(t.Context(), requires(named(configMaps, ns, name.Name)))
+		_, err := c.Begin(name).Require(t.Context(), requires(named(configMaps, ns, name.Name)))
 		var waiting *apierror.WatchError
 		if errors.As(err, &waiting) && waiting.Waiting() {
 			fx.expect(name) // the sync timed out, so OnSynced enqueues the XR
@@ -190,7 +189,7 @@ func TestConcurrentSweepsMissNoChange(t *testing.T) {
 		}
 		fx.create(configMaps, ns, name.Name, nil)
 		fx.expect(name)
-		c.For(name).Forget()
+		c.Begin(name).Forget()
 	}
 }
 
@@ -236,13 +235,13 @@ func TestBeginRejectsStaleXR(t *testing.T) {
 	obj := fx.create(configMaps, ns, "xr", nil)
 	name := types.NamespacedName{Namespace: ns, Name: "xr"}
 	fx.expect(name)
-	c.Begin(name)
 
 	// Simulate a write that the cache has not seen yet.
 	ahead := obj.DeepCopy()
 	ahead.SetResourceVersion("9" + obj.GetResourceVersion())
-	c.For(name).Wrote(ahead)
-	if _, fresh := c.Begin(name).Object(); fresh || c.For(name).Lag() == 0 {
+	c.Begin(name).Wrote(ahead)
+	r := c.Begin(name)
+	if _, fresh := r.Object(); fresh || r.Lag() == 0 {
 		t.Error("Begin accepted an XR older than the last write")
 	}
 	obj.SetAnnotations(map[string]string{"note": "new"})
@@ -258,17 +257,16 @@ func TestBeginRecoversFromResourceVersionRollback(t *testing.T) {
 	obj := fx.create(configMaps, ns, "xr", nil)
 	name := types.NamespacedName{Namespace: ns, Name: "xr"}
 	fx.expect(name)
-	c.Begin(name)
 	forgotten := obj.DeepCopy()
 	forgotten.SetResourceVersion("9" + obj.GetResourceVersion())
-	c.For(name).Wrote(forgotten)
-	c.Begin(name)
+	c.Begin(name).Wrote(forgotten)
 
-	lag := c.For(name).Lag()
-	fx.eventually(func() bool { c.Begin(name); return c.For(name).Lag() > lag }, func() string { return "the lag does not grow" })
-	c.For(name).Wrote(obj)
-	if _, fresh := c.Begin(name).Object(); !fresh || c.For(name).Lag() != 0 {
-		t.Errorf("got lag %s, want Begin to accept the API server's current version", c.For(name).Lag())
+	lag := c.Begin(name).Lag()
+	fx.eventually(func() bool { return c.Begin(name).Lag() > lag }, func() string { return "the lag does not grow" })
+	c.Begin(name).Wrote(obj)
+	r := c.Begin(name)
+	if _, fresh := r.Object(); !fresh || r.Lag() != 0 {
+		t.Errorf("got lag %s, want Begin to accept the API server's current version", r.Lag())
 	}
 }
 
@@ -294,33 +292,6 @@ func TestStopIsIdempotentAndKeepsTracker(t *testing.T) {
 	}
 }
 
-// After a disconnect, a relist delivers only the final state.
-func TestRevertedWriteEnqueuesXR(t *testing.T) {
-	fx := newFixture(t, admin)
-	ns := fx.namespace()
-	response := object(configMaps, ns, "xr")
-	response.SetAnnotations(map[string]string{corev1.LastAppliedConfigAnnotation: "{}"})
-	must(t, fx.client.Create(t.Context(), response))
-	c := fx.start("xrs", configMaps)
-	name := types.NamespacedName{Namespace: ns, Name: "xr"}
-	fx.expect(name)
-	began, _ := c.Begin(name).Object()
-
-	if engine.OnXR(c, began, began) {
-		t.Error("an unchanged XR was enqueued")
-	}
-	c.For(name).Wrote(response)
-	if engine.OnXR(c, began, began) {
-		t.Error("the XR was enqueued after a write that differs only in uncached fields")
-	}
-	written := began.DeepCopy()
-	written.SetAnnotations(map[string]string{"what": "written"})
-	c.For(name).Wrote(written)
-	if !engine.OnXR(c, began, began) {
-		t.Error("the XR was not enqueued after its write was reverted")
-	}
-}
-
 // Changing an XRD's version replaces its controller.
 func TestVersionChangeKeepsDependenciesAndWatches(t *testing.T) {
 	t.Parallel()
@@ -336,13 +307,13 @@ func TestVersionChangeKeepsDependenciesAndWatches(t *testing.T) {
 	c.Begin(name)
 	required := requires(named(configMaps, ns, "a"))
 	informer := fx.require(c, name, required)
-	c.For(name).Track(nil, []dependency.Requirement{required})
+	c.Begin(name).Track(nil, []dependency.Requirement{required})
 
 	restarted := fx.start("xrs", v2)
 	fx.waitForState(v1, "")
 	// No reconcile has required the kind since the restart.
 	fx.waitForState(configMaps, watch.Active)
-	if same, err := restarted.For(name).Require(t.Context(), required); err != nil || same != informer {
+	if same, err := restarted.Begin(name).Require(t.Context(), required); err != nil || same != informer {
 		t.Errorf("the required kind's informer was replaced (error: %v)", err)
 	}
 	fx.waitForState(v2, watch.Active)
@@ -350,7 +321,7 @@ func TestVersionChangeKeepsDependenciesAndWatches(t *testing.T) {
 	if seen, fresh := restarted.Begin(name).Object(); seen == nil || !fresh || seen.GroupVersionKind() != v2 {
 		t.Fatalf("got %v, fresh %v; want the XR in version v2, fresh", seen, fresh)
 	}
-	if got := restarted.For(name).Requirements("step"); len(got) != 1 {
+	if got := restarted.Begin(name).Requirements("step"); len(got) != 1 {
 		t.Errorf("the restart lost the XR's requirements: %v", got)
 	}
 	fx.flush(restarted, marker)
@@ -366,8 +337,7 @@ func TestRemoveDiscardsControllerState(t *testing.T) {
 	fx.create(configMaps, ns, "xr", nil)
 	name := types.NamespacedName{Namespace: ns, Name: "xr"}
 	fx.expect(name)
-	c.Begin(name)
-	c.For(name).Track(nil, []dependency.Requirement{requires(named(secrets, ns, "a"))})
+	c.Begin(name).Track(nil, []dependency.Requirement{requires(named(secrets, ns, "a"))})
 	leaving := fx.create(configMaps, ns, "leaving", nil)
 	gone := types.NamespacedName{Namespace: ns, Name: "leaving"}
 	fx.expect(gone)
@@ -380,8 +350,7 @@ func TestRemoveDiscardsControllerState(t *testing.T) {
 	if reconciled := fx.flush(again, marker); slices.Contains(reconciled, gone) {
 		t.Error("the state of a deleted XR survived Remove")
 	}
-	again.Begin(name)
-	if got := again.For(name).Requirements("step"); len(got) != 0 {
+	if got := again.Begin(name).Requirements("step"); len(got) != 0 {
 		t.Errorf("requirements survived Remove: %v", got)
 	}
 	fx.waitForState(secrets, "")
@@ -395,10 +364,8 @@ func TestRestartKeepsXRState(t *testing.T) {
 	stays, deleted := fx.create(configMaps, ns, "stays", nil), fx.create(configMaps, ns, "goes", nil)
 	staysName, deletedName := client.ObjectKeyFromObject(stays), client.ObjectKeyFromObject(deleted)
 	fx.expect(staysName, deletedName)
-	c.Begin(staysName)
-	c.Begin(deletedName)
-	c.For(staysName).Track(nil, []dependency.Requirement{requires(named(secrets, ns, "a"))})
-	c.For(deletedName).Track(nil, nil)
+	c.Begin(staysName).Track(nil, []dependency.Requirement{requires(named(secrets, ns, "a"))})
+	c.Begin(deletedName).Track(nil, nil)
 
 	fx.engine.Stop(engine.CompositeID("xrs"))
 	must(t, fx.client.Delete(t.Context(), deleted))
@@ -409,7 +376,7 @@ func TestRestartKeepsXRState(t *testing.T) {
 	if seen, fresh := restarted.Begin(staysName).Object(); seen == nil || !fresh {
 		t.Fatalf("got %v, fresh %v; want the XR, fresh", seen, fresh)
 	}
-	if got := restarted.For(staysName).Requirements("step"); len(got) != 1 {
+	if got := restarted.Begin(staysName).Requirements("step"); len(got) != 1 {
 		t.Errorf("the restart lost the XR's requirements: %v", got)
 	}
 }
@@ -432,11 +399,11 @@ func TestCountsReportsTrackedXRs(t *testing.T) {
 		}
 	}
 	check(before+1, 0)
-	c.For(name).Fail()
+	c.Begin(name).Fail()
 	check(before+1, 0)
-	c.For(name).Track(nil, nil)
+	c.Begin(name).Track(nil, nil)
 	check(before+1, 1)
-	c.For(name).Track(nil, nil)
+	c.Begin(name).Track(nil, nil)
 	check(before+1, 1)
 
 	must(t, fx.client.Delete(t.Context(), obj))

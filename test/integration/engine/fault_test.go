@@ -118,7 +118,7 @@ func TestFailedSyncIsRetriedWithoutBlockingOtherKinds(t *testing.T) {
 			ns := fx.namespace()
 			c := fx.start("xrs", leases)
 
-			_, err := c.For(someXR).Require(t.Context(), requires(named(configMaps, ns, "a")))
+			_, err := c.Begin(someXR).Require(t.Context(), requires(named(configMaps, ns, "a")))
 			var watchErr *apierror.WatchError
 			if !errors.As(err, &watchErr) || watchErr.State != watch.Starting && watchErr.State != watch.Failed {
 				t.Fatalf("got %v, want a WatchError in state Starting or Failed", err)
@@ -162,7 +162,7 @@ func TestWatchReportsConversionWebhookOutage(t *testing.T) {
 		err = fx.client.Get(t.Context(), types.NamespacedName{Name: "a"}, object(v2, "", "a"))
 		return err != nil && strings.Contains(err.Error(), "conversion webhook")
 	}, func() string { return fmt.Sprintf("the API server does not use the webhook: %v", err) })
-	_, _ = c.For(someXR).Require(t.Context(), requires(named(v2, "", "a")))
+	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(v2, "", "a")))
 	fx.waitForState(v2, watch.Failed)
 	if message := fx.engine.Watch(v2).Message; !strings.Contains(message, "conversion webhook") {
 		t.Errorf("the message does not mention the conversion webhook: %s", message)
@@ -214,7 +214,7 @@ func TestStopDoesNotNeedSyncedWatch(t *testing.T) {
 					fx.require(c, someXR, requires(named(configMaps, "default", "a")))
 				}
 				o.begin()
-				if _, err := c.For(otherXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); when != "later" && err == nil {
+				if _, err := c.Begin(otherXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); when != "later" && err == nil {
 					t.Fatal("Require succeeded before the initial list")
 				}
 				o.awaitRequest(t)
@@ -252,7 +252,7 @@ func TestSyncRacingWithTimeoutEnqueuesXR(t *testing.T) {
 			fx.waitForState(leases, watch.Active)
 			fx.flush(c, marker)
 			time.AfterFunc(synced, func() { close(release) })
-			if _, err := c.For(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); err != nil {
+			if _, err := c.Begin(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); err != nil {
 				fx.expect(someXR)
 			}
 		})

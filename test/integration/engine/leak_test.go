@@ -32,11 +32,11 @@ func TestSoakControllerChurnDoesNotLeak(t *testing.T) {
 		c := fx.start(name, leases)
 		fillTracker(c, name)
 		fx.require(c, someXR, requires(named(configMaps, "default", "a")))
-		if _, err := c.For(someXR).Require(t.Context(), requires(named(absent, "", "a"))); err == nil {
+		if _, err := c.Begin(someXR).Require(t.Context(), requires(named(absent, "", "a"))); err == nil {
 			t.Fatal("Require succeeded for a kind that does not exist")
 		}
 		if i%2 == 0 {
-			c.For(someXR).Forget()
+			c.Begin(someXR).Forget()
 			fx.engine.Sweep()
 			fx.waitForState(configMaps, "")
 		}
@@ -75,7 +75,7 @@ func TestSoakControllerChurnDoesNotLeak(t *testing.T) {
 func fillTracker(c *engine.Controller, name string) {
 	for i := range 100 {
 		xr := types.NamespacedName{Namespace: name, Name: strconv.Itoa(i)}
-		c.For(xr).Track(nil, []dependency.Requirement{requires(named(leases, name, xr.Name))})
+		c.Begin(xr).Track(nil, []dependency.Requirement{requires(named(leases, name, xr.Name))})
 	}
 }
 

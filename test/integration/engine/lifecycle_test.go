@@ -63,11 +63,11 @@ func TestWatchTransitionsAreLoggedAndCounted(t *testing.T) {
 	states := []watch.State{watch.Starting, watch.NotFound, watch.Active, watch.Stopping}
 	before := fx.transitions(states)
 
-	_, _ = c.For(someXR).Require(t.Context(), requires(named(gvk, "", "a")))
+	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(gvk, "", "a")))
 	fx.waitForState(gvk, watch.NotFound)
 	fx.install("Transient", apiextensionsv1.ClusterScoped, "v1")
 	fx.waitForState(gvk, watch.Active)
-	c.For(someXR).Forget()
+	c.Begin(someXR).Forget()
 	fx.engine.Sweep()
 
 	for i, after := range fx.transitions(states) {
@@ -125,7 +125,7 @@ func TestRecreatedCRDGetsNewInformer(t *testing.T) {
 	fx.expect(someXR, missing)
 	fx.waitForState(gvk, watch.NotFound)
 	var watchErr *apierror.WatchError
-	if _, err := c.For(someXR).Require(t.Context(), requires(ref)); !errors.As(err, &watchErr) || watchErr.State != watch.NotFound {
+	if _, err := c.Begin(someXR).Require(t.Context(), requires(ref)); !errors.As(err, &watchErr) || watchErr.State != watch.NotFound {
 		t.Errorf("got %v for a deleted CRD, want a WatchError in state NotFound", err)
 	}
 	fx.engine.Sweep() // must keep the failed watch
@@ -147,7 +147,7 @@ func TestRecreatedCRDGetsNewInformer(t *testing.T) {
 
 	// Reading from the old informer must not restart the watch.
 	for _, xr := range []types.NamespacedName{someXR, otherXR, missing} {
-		c.For(xr).Forget()
+		c.Begin(xr).Forget()
 	}
 	fx.engine.Sweep()
 	old.Get("", "a")
@@ -177,7 +177,7 @@ func TestScopeChangeDuringOutageReplacesInformer(t *testing.T) {
 	c := fx.start("xrs", leases)
 	crd := fx.install("Crossing", apiextensionsv1.ClusterScoped, "v1")
 	gvk := kindOf(crd, "v1")
-	_, _ = c.For(someXR).Require(t.Context(), requires(named(gvk, ns, "a")))
+	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(gvk, ns, "a")))
 	fx.waitForState(gvk, watch.Active)
 	old := fx.require(c, someXR, requires(named(gvk, ns, "a")))
 
@@ -187,13 +187,13 @@ func TestScopeChangeDuringOutageReplacesInformer(t *testing.T) {
 	fx.createWithRetry(gvk, ns, "a")
 	o.end()
 	fx.eventually(func() bool { return old.Get(ns, "a") != nil }, func() string { return "the watch did not resume" })
-	if same, err := c.For(someXR).Require(t.Context(), requires(named(gvk, ns, "a"))); err != nil || same != old {
+	if same, err := c.Begin(someXR).Require(t.Context(), requires(named(gvk, ns, "a"))); err != nil || same != old {
 		t.Fatalf("precondition failed: the informer was already replaced (error: %v)", err)
 	}
 
 	fx.notifyCRDChanged(crd)
 	fx.eventually(func() bool {
-		informer, err := c.For(someXR).Require(t.Context(), requires(named(gvk, ns, "a")))
+		informer, err := c.Begin(someXR).Require(t.Context(), requires(named(gvk, ns, "a")))
 		return err == nil && informer.Kind().Namespaced && informer.Get(ns, "a") != nil
 	}, func() string { return "the informer is still cluster-scoped" })
 }
@@ -204,7 +204,7 @@ func TestWatchSurvivesStorageVersionChange(t *testing.T) {
 	c := fx.start("xrs", leases)
 	crd := fx.install("Moving", apiextensionsv1.ClusterScoped, "v1", "v2")
 	gvk := kindOf(crd, "v1")
-	_, _ = c.For(someXR).Require(t.Context(), requires(named(gvk, "", "a")))
+	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(gvk, "", "a")))
 	fx.waitForState(gvk, watch.Active)
 	fx.createWithRetry(gvk, "", "a")
 	fx.expect(someXR)
@@ -272,8 +272,8 @@ func TestWatchReportsUnservedVersionAndRecovers(t *testing.T) {
 	c := fx.start("xrs", leases)
 	crd := fx.install("Retired", apiextensionsv1.ClusterScoped, "v2", "v1")
 	v1, v2 := kindOf(crd, "v1"), kindOf(crd, "v2")
-	_, _ = c.For(someXR).Require(t.Context(), requires(named(v1, "", "a")))
-	_, _ = c.For(otherXR).Require(t.Context(), requires(named(v2, "", "a")))
+	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(v1, "", "a")))
+	_, _ = c.Begin(otherXR).Require(t.Context(), requires(named(v2, "", "a")))
 	fx.waitForState(v1, watch.Active)
 	fx.waitForState(v2, watch.Active)
 	fx.flush(c, marker)
@@ -284,7 +284,7 @@ func TestWatchReportsUnservedVersionAndRecovers(t *testing.T) {
 	fx.expectOnly(c, someXR, otherXR)
 	close(release)
 	var watchErr *apierror.WatchError
-	if _, err := c.For(someXR).Require(t.Context(), requires(named(v1, "", "a"))); !errors.As(err, &watchErr) || watchErr.Served != "v2" {
+	if _, err := c.Begin(someXR).Require(t.Context(), requires(named(v1, "", "a"))); !errors.As(err, &watchErr) || watchErr.Served != "v2" {
 		t.Errorf("got %v, want a WatchError with served version v2", err)
 	}
 
@@ -328,8 +328,8 @@ func TestCRDEventDoesNotAffectOtherWatches(t *testing.T) {
 	c := fx.start("xrs", leases)
 	concerned, other := newCRD("Concerned", apiextensionsv1.ClusterScoped), newCRD("Unconcerned", apiextensionsv1.ClusterScoped)
 	const path, otherPath, live = "/apis/concerneds.example.org/v1", "/apis/unconcerneds.example.org/v1", "/apis/coordination.k8s.io/v1"
-	_, _ = c.For(someXR).Require(t.Context(), requires(named(kindOf(concerned, "v1"), "", "a")))
-	_, _ = c.For(otherXR).Require(t.Context(), requires(named(kindOf(other, "v1"), "", "a")))
+	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(kindOf(concerned, "v1"), "", "a")))
+	_, _ = c.Begin(otherXR).Require(t.Context(), requires(named(kindOf(other, "v1"), "", "a")))
 	fx.waitForState(leases, watch.Active)
 	// After five attempts, the backoff exceeds a second.
 	fx.eventually(func() bool { return min(counts.of(path), counts.of(otherPath)) >= 5 }, func() string { return "the watches were not retried" })

@@ -191,7 +191,7 @@ func (fx *fixture) require(c *engine.Controller, xr types.NamespacedName, r depe
 	var informer *store.Informer
 	var err error
 	fx.eventually(func() bool {
-		informer, err = c.For(xr).Require(fx.t.Context(), r)
+		informer, err = c.Begin(xr).Require(fx.t.Context(), r)
 		return err == nil
 	}, func() string { return err.Error() })
 	return informer
@@ -202,7 +202,7 @@ func (fx *fixture) requireError(c *engine.Controller, xr types.NamespacedName, r
 	fx.t.Helper()
 	var err error
 	fx.eventually(func() bool {
-		_, err = c.For(xr).Require(fx.t.Context(), r)
+		_, err = c.Begin(xr).Require(fx.t.Context(), r)
 		var watchErr *apierror.WatchError
 		return errors.As(err, &watchErr) && !watchErr.Waiting()
 	}, func() string { return fmt.Sprintf("got %v, want a WatchError in a failure state", err) })

@@ -90,7 +90,7 @@ func TestUnreferencedSecretDataIsNotCached(t *testing.T) {
 		t.Errorf("allocated %d MB: more than one Secret was fetched", allocated/megabyte)
 	}
 
-	c.For(types.NamespacedName{Namespace: ns, Name: "xr"}).Forget()
+	c.Begin(types.NamespacedName{Namespace: ns, Name: "xr"}).Forget()
 	fx.engine.Sweep()
 	fx.waitForState(secrets, "")
 	if after, _ := memory(); after-before > megabyte/2 {
@@ -113,7 +113,7 @@ func TestMeasureSecretMemory(t *testing.T) {
 		used, _, took := fx.measureRequire(c, ns)
 		name := strings.ToLower(string(mode))
 		fmt.Printf("figure secrets_%s_first_ms=%d ms\nfigure secrets_%s_mb=%.1f MB\n", name, took.Milliseconds(), name, float64(used)/megabyte)
-		c.For(types.NamespacedName{Namespace: ns, Name: "xr"}).Forget()
+		c.Begin(types.NamespacedName{Namespace: ns, Name: "xr"}).Forget()
 		fx.engine.Sweep()
 		fx.waitForState(secrets, "")
 	}
@@ -146,7 +146,7 @@ func TestMeasureConfigMapMemory(t *testing.T) {
 		informer := fx.require(c, someXR, requires(named(configMaps, ns, "config-7")))
 		after, _ := memory()
 		fmt.Printf("figure configmaps_%s=%d bytes/object\n", strings.ToLower(string(mode)), (after-before)/informer.Len())
-		c.For(someXR).Forget()
+		c.Begin(someXR).Forget()
 		fx.engine.Sweep()
 		fx.waitForState(configMaps, "")
 	}

@@ -168,7 +168,7 @@ func TestXRsReplacedDuringOutageAreUntracked(t *testing.T) {
 		if xr, _ := c.Begin(obj).Object(); xr == nil {
 			t.Fatalf("there is no XR %s", obj)
 		}
-		c.For(obj).MarkTracked()
+		c.Begin(obj).MarkTracked()
 	}
 	old := fx.create(configMaps, ns, "old", nil)
 	settle(types.NamespacedName{Namespace: ns, Name: "old"})

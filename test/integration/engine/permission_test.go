@@ -68,9 +68,9 @@ func TestForbiddenWatchIsReportedAndRecovers(t *testing.T) {
 	const rule = "add {apiGroups: [\"\"], resources: [configmaps], verbs: [get, list, watch]}"
 	_ = fx.requireError(c, someXR, requires(named(configMaps, ns, "a")))
 	for range 3 {
-		_, err := c.For(someXR).Require(t.Context(), requires(named(configMaps, ns, "a")))
+		_, err := c.Begin(someXR).Require(t.Context(), requires(named(configMaps, ns, "a")))
 		assertWatchForbidden(t, err, "list", `kind "ConfigMap" of v1`, rule)
-		c.For(someXR).Fail()
+		c.Begin(someXR).Fail()
 	}
 	fx.require(c, otherXR, requires(named(leases, ns, "b")))
 	fx.create(leases, ns, "b", nil)
@@ -106,7 +106,7 @@ func TestRevocationIsDetectedOnWatchRenewal(t *testing.T) {
 	grant("coordination.k8s.io", "leases", "list", "watch")
 	revoke := grant("", "configmaps", "list", "watch")
 	c := fx.start("xrs", leases)
-	_, _ = c.For(someXR).Require(t.Context(), requires(named(configMaps, "default", "a")))
+	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(configMaps, "default", "a")))
 	fx.waitForState(configMaps, watch.Active)
 	fx.flush(c, marker)
 
@@ -127,7 +127,7 @@ func TestRBACChangeRetriesForbiddenXR(t *testing.T) {
 	c.Enqueue(someXR, otherXR)
 	fx.expect(someXR, otherXR)
 
-	c.For(someXR).Finish(engine.Outcome{Forbidden: true})
+	c.Begin(someXR).Finish(engine.Outcome{Forbidden: true})
 	fx.engine.RBACChanged()
 	fx.expectOnly(c, someXR, otherXR)
 	fx.engine.RBACChanged()
@@ -144,7 +144,7 @@ func TestRBACChangeDuringReconcileRetriesForbiddenXR(t *testing.T) {
 		if xr == someXR {
 			refused.Do(func() {
 				fx.engine.RBACChanged()
-				c.For(xr).Finish(engine.Outcome{Forbidden: true})
+				c.Begin(xr).Finish(engine.Outcome{Forbidden: true})
 			})
 		}
 	})

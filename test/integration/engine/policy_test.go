@@ -187,7 +187,7 @@ func TestPolicyChangesMissNoUpdate(t *testing.T) {
 		if xr.Namespace != ns || xr.Name != "xr" {
 			return
 		}
-		informer, err := c.For(xr).Require(t.Context(), requires(ref))
+		informer, err := c.Begin(xr).Require(t.Context(), requires(ref))
 		if err != nil {
 			return // enqueued again after the sync
 		}
@@ -197,7 +197,7 @@ func TestPolicyChangesMissNoUpdate(t *testing.T) {
 		} else {
 			c.Enqueue(xr)
 		}
-		c.For(xr).Track(nil, []dependency.Requirement{requires(ref)})
+		c.Begin(xr).Track(nil, []dependency.Requirement{requires(ref)})
 	})
 	hot := fx.create(configMaps, ns, "hot", nil)
 	fx.create(secrets, ns, "xr", nil)
@@ -233,7 +233,7 @@ func TestMinIntervalCoalescesChanges(t *testing.T) {
 		if xr.Namespace != ns || xr.Name != "xr" {
 			return
 		}
-		if informer, err := c.For(xr).Require(t.Context(), requires(ref)); err == nil {
+		if informer, err := c.Begin(xr).Require(t.Context(), requires(ref)); err == nil {
 			runs.Add(1)
 			if obj := informer.Get(ref.Namespace, ref.Name); obj != nil {
 				value, _, _ := unstructured.NestedString(obj.Object, "data", "value")
@@ -284,7 +284,7 @@ func TestNamespacedXRRequiresSecretsOnlyInOwnNamespace(t *testing.T) {
 	} {
 		var err error
 		fx.eventually(func() bool {
-			_, err = c.For(tc.xr).Require(t.Context(), tc.r)
+			_, err = c.Begin(tc.xr).Require(t.Context(), tc.r)
 			return err == nil || !strings.Contains(err.Error(), "not complete yet")
 		}, func() string { return err.Error() })
 		if (err != nil) != tc.wantErr || err != nil && !strings.Contains(err.Error(), "requirableFrom: Cluster") {
@@ -312,7 +312,7 @@ func TestPolicyChangeRetriesForbiddenXR(t *testing.T) {
 	c := fx.start("refused", configMaps)
 	fx.waitForState(configMaps, watch.Active)
 	fx.flush(c, marker)
-	c.For(someXR).Finish(engine.Outcome{Forbidden: true})
+	c.Begin(someXR).Finish(engine.Outcome{Forbidden: true})
 	fx.engine.SetPolicies(nil)
 	fx.expect(someXR)
 }
@@ -333,7 +333,7 @@ func TestPolicyChangeDuringInitialSyncIsApplied(t *testing.T) {
 		})
 	}))
 	c := fx.start("early", secrets)
-	go func() { _, _ = c.For(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))) }()
+	go func() { _, _ = c.Begin(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))) }()
 	<-listing
 	fx.setPolicy(&store.Policy{Mode: store.OnDemand, CacheBytes: store.DefaultCacheBytes})
 	close(release)

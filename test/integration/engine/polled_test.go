@@ -99,7 +99,7 @@ func TestUnwatchableKindIsPolled(t *testing.T) {
 	c := fx.start("xrs", leases)
 	fx.waitForState(leases, watch.Active)
 
-	_, _ = c.For(someXR).Require(t.Context(), requires(named(readings, "default", "a")))
+	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(readings, "default", "a")))
 	fx.waitForState(readings, watch.Unwatchable)
 	informer := fx.require(c, someXR, requires(named(readings, "default", "a")))
 	if got := informer.Get("default", "a"); got == nil || got.Object["value"] != "1" {
@@ -129,7 +129,7 @@ func TestUnwatchableKindIsPolled(t *testing.T) {
 	}
 
 	// A kind that does not support list cannot be required.
-	_, err := c.For(otherXR).Require(t.Context(), requires(named(orders, "default", "a")))
+	_, err := c.Begin(otherXR).Require(t.Context(), requires(named(orders, "default", "a")))
 	var watchErr *apierror.WatchError
 	if !errors.As(err, &watchErr) || watchErr.State != watch.Unwatchable {
 		t.Errorf("got %v, want a WatchError in state Unwatchable", err)

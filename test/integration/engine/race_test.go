@@ -52,7 +52,7 @@ func TestStopWhileReconcileWaitsForSync(t *testing.T) {
 			return // an existing Lease
 		}
 		waiting <- struct{}{}
-		_, _ = c.For(xr).Require(ctx, requires(named(configMaps, "default", "a")))
+		_, _ = c.Begin(xr).Require(ctx, requires(named(configMaps, "default", "a")))
 	}))
 	must(t, err)
 	c.Enqueue(someXR)
@@ -69,7 +69,7 @@ func TestUnstartedControllerStartsNoWatch(t *testing.T) {
 	o := options(leases, func(context.Context, *engine.Controller, types.NamespacedName) {})
 	reconciler := o.Reconciler
 	o.Reconciler = func(c *engine.Controller) reconcile.Reconciler {
-		if _, err := c.For(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); err == nil {
+		if _, err := c.Begin(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); err == nil {
 			t.Error("Require succeeded before the controller started")
 		}
 		return reconciler(c)
@@ -105,7 +105,7 @@ func TestConcurrentStartAndStopLeaveAtMostOneController(t *testing.T) {
 			func() { fx.engine.Remove(engine.CompositeID("xrs")) },
 			func() {
 				if c, ok := fx.engine.Controller(engine.CompositeID("xrs")); ok {
-					_, _ = c.For(someXR).Require(t.Context(), requires(named(secrets, "default", "a")))
+					_, _ = c.Begin(someXR).Require(t.Context(), requires(named(secrets, "default", "a")))
 				}
 			},
 			fx.engine.Sweep,
@@ -223,13 +223,13 @@ func (r *racer) act(random *rand.Rand) {
 	case action == 6:
 		r.fault.disabled.Store(random.IntN(2) == 0)
 	case action == 7:
-		c.For(xr).Track(nil, nil)
+		c.Begin(xr).Track(nil, nil)
 	case action < 10:
 		c.Enqueue(xr)
 	default:
 		ctx, cancel := context.WithTimeout(r.fx.t.Context(), time.Duration(random.IntN(50))*time.Millisecond)
 		defer cancel()
-		_, _ = c.For(xr).Require(ctx, requires(named(kind, "default", "a")))
+		_, _ = c.Begin(xr).Require(ctx, requires(named(kind, "default", "a")))
 	}
 }
 
@@ -237,7 +237,7 @@ func (r *racer) act(random *rand.Rand) {
 func (r *racer) start(name string, kind schema.GroupVersionKind) {
 	_, _ = r.fx.engine.Start(engine.CompositeID(name), options(kind, func(ctx context.Context, c *engine.Controller, xr types.NamespacedName) {
 		i, _ := strconv.Atoi(xr.Name)
-		_, _ = c.For(xr).Depend(ctx, dependency.Reference{GVK: r.kinds[i%len(r.kinds)], Namespace: "default", Name: "a"})
-		c.For(xr).Fail()
+		_, _ = c.Begin(xr).Depend(ctx, dependency.Reference{GVK: r.kinds[i%len(r.kinds)], Namespace: "default", Name: "a"})
+		c.Begin(xr).Fail()
 	}))
 }

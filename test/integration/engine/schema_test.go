@@ -30,8 +30,8 @@ func TestWatchClosedSoonAfterCRDUpdateInvalidatesCache(t *testing.T) {
 	fx.createWithRetry(kind, "", xr.Name)
 	c := fx.start("laggards", kind)
 	fx.expect(xr)
-	c.Begin(xr)
-	must(t, c.For(xr).ValidateCaches(t.Context(), false))
+	r := c.Begin(xr)
+	must(t, r.ValidateCaches(t.Context(), false))
 
 	watches.mu.Lock()
 	for _, cancel := range watches.open {
@@ -39,9 +39,8 @@ func TestWatchClosedSoonAfterCRDUpdateInvalidatesCache(t *testing.T) {
 	}
 	watches.mu.Unlock()
 	fx.expect(xr)
-	if err := c.For(xr).ValidateCaches(t.Context(), false); !errors.Is(err, apierror.ErrStaleCache) {
+	if err := r.ValidateCaches(t.Context(), false); !errors.Is(err, apierror.ErrStaleCache) {
 		t.Errorf("validating a reconcile that read the old cache: got %v, want ErrStaleCache", err)
 	}
-	c.Begin(xr)
-	must(t, c.For(xr).ValidateCaches(t.Context(), true))
+	must(t, c.Begin(xr).ValidateCaches(t.Context(), true))
 }
