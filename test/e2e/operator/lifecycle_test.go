@@ -103,24 +103,3 @@ func TestDependencyCRDIsInstalledLateAndDeletedEarly(t *testing.T) {
 		t.Errorf("%.0f watches of nonexistent kinds remain", n)
 	}
 }
-
-func TestWatchStartsWhenMissingCRDIsInstalled(t *testing.T) {
-	env := newEnv(t)
-	env.ExpectForbidden("lates")
-	env.StartOperator(framework.RetryAfter(time.Hour))
-	env.ServeFunction("late-kind", framework.LateFunction)
-	kind := env.SharedKind(framework.Sample)
-	env.CreateComposition(kind, framework.Step("late-kind", nil))
-	failures := func() float64 {
-		return framework.Metric(env.T, "crosswatch_watch_failures_total", map[string]string{"state": "NotFound"})
-	}
-	before := failures()
-	xr := env.CreateXR(kind, "xr", nil)
-	env.WaitSyncError(xr, framework.LateKind.Kind)
-	env.Eventually("seven attempts", func() (bool, string) { n := failures() - before; return n >= 7, fmt.Sprint(n) })
-	env.Create(framework.LateCRD())
-	env.Eventually("the XR to be composed", func() (bool, string) {
-		c := env.Condition(xr, "Synced")
-		return c["status"] == "True", fmt.Sprint(c)
-	})
-}

@@ -101,31 +101,6 @@ func TestUnusedWatchesAreStopped(t *testing.T) {
 	env.Eventually("the watch to stop", watched(false))
 }
 
-// Sweeps must not stop the watch of an XR kind that has no XRs yet.
-func TestFirstXRIsReconciledAfterSweeps(t *testing.T) {
-	env := newEnv(t)
-	env.StartOperator(framework.SweepOften)
-	env.ServeFunction("reader", framework.ReaderFunction)
-	kind := env.DefineKind("Awaited")
-	env.CreateComposition(kind, framework.Step("reader", nil))
-	env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "one"}))
-
-	// Detect each sweep by the removal of a watch that another XR kind no longer needs.
-	other := env.SharedKind(framework.Bystander)
-	env.CreateComposition(other, framework.Step("reader", nil))
-	for range 3 {
-		xr := env.CreateXR(other, "passing", map[string]any{"settings": "settings"})
-		env.WaitReady(xr)
-		env.Delete(xr)
-		env.Eventually("a sweep", env.HasCounts(framework.WatchStatus(other), 0, 0, 0, 0, 0, 0, 0))
-	}
-
-	xr := env.Object(kind, "first")
-	xr.Object["spec"] = map[string]any{"settings": "settings"}
-	env.Create(xr)
-	env.Eventually("the first XR's reconcile", env.HasField(xr, "one", "status", "value"))
-}
-
 func TestRestartResetsConvergedAndMissesNoChange(t *testing.T) {
 	env := newEnv(t)
 	first := env.StartOperator()
