@@ -6,11 +6,13 @@
 package admission
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -115,4 +117,21 @@ func portOf(t *testing.T, address string) string {
 	_, port, err := net.SplitHostPort(address)
 	framework.Must(t, err)
 	return port
+}
+
+// warningCounter counts the warnings that a client receives.
+type warningCounter struct{ count atomic.Int64 }
+
+func (w *warningCounter) HandleWarningHeaderWithContext(context.Context, int, string, string) {
+	w.count.Add(1)
+}
+
+// newWarningClient returns an admin client that counts warnings.
+func newWarningClient(t *testing.T, counter *warningCounter) client.Client {
+	t.Helper()
+	cfg := cluster.Plane.AdminConfig()
+	cfg.WarningHandlerWithContext = counter
+	user, err := client.New(cfg, client.Options{Scheme: cluster.Scheme})
+	framework.Must(t, err)
+	return user
 }

@@ -7,13 +7,11 @@ package admission
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"encoding/hex"
 	"fmt"
 	"net"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -30,23 +28,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
-
-// warningCounter counts the warnings that a client receives.
-type warningCounter struct{ count atomic.Int64 }
-
-func (w *warningCounter) HandleWarningHeaderWithContext(context.Context, int, string, string) {
-	w.count.Add(1)
-}
-
-// newWarningClient returns an admin client that counts warnings.
-func newWarningClient(t *testing.T, counter *warningCounter) client.Client {
-	t.Helper()
-	cfg := cluster.Plane.AdminConfig()
-	cfg.WarningHandlerWithContext = counter
-	user, err := client.New(cfg, client.Options{Scheme: cluster.Scheme})
-	framework.Must(t, err)
-	return user
-}
 
 // The CA and serving certificates rotate while the API server keeps calling the webhook over new
 // connections. Each request must return a warning, which proves that the call succeeded.

@@ -237,11 +237,6 @@ func TestNormalizedObjectsAreAppliedOnce(t *testing.T) {
 	}
 }
 
-// countWrites counts the write requests among those that RecordRequests has listed.
-func countWrites(requests []string) int {
-	return len(slices.DeleteFunc(requests, func(r string) bool { return strings.HasPrefix(r, "get ") || strings.HasPrefix(r, "list ") }))
-}
-
 // The operator caches only the metadata of Secrets, and must not read back the one that it wrote.
 func TestChangeOfStatusAndSecretTakesTwoWrites(t *testing.T) {
 	env, kind, _ := newEnvWithFunction(t, "follower", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {

@@ -108,13 +108,6 @@ func (env *testEnv) fatalReconciles() float64 {
 	return env.reconcileCount("fatal")
 }
 
-// reconcileCount returns the number of reconciles with the result, across all operators in this
-// process.
-func (env *testEnv) reconcileCount(result string) float64 {
-	env.T.Helper()
-	return framework.Metric(env.T, "crosswatch_reconciles_total", map[string]string{"result": result})
-}
-
 // expectOneEventEach checks that total objects each have one event that contains substring.
 func (env *testEnv) expectOneEventEach(total int, substring string) {
 	env.T.Helper()

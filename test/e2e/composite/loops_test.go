@@ -98,19 +98,6 @@ func (env *testEnv) startCompetingWriter(name string) *competingWriter {
 	return o
 }
 
-// setValue creates or updates a ConfigMap with the value.
-func (env *testEnv) setValue(name, value string) {
-	env.T.Helper()
-	cm := env.ConfigMap(name, nil, map[string]string{"value": value})
-	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"data":{"value":%q}}`, value))
-	err := env.Client.Patch(env.T.Context(), cm, patch)
-	if apierrors.IsNotFound(err) {
-		env.Create(env.ConfigMap(name, nil, map[string]string{"value": value}))
-		return
-	}
-	env.Must(err)
-}
-
 // countUpdates watches obj and returns a function that reports the number of updates so far.
 func (env *testEnv) countUpdates(obj client.Object) func() int64 {
 	env.T.Helper()

@@ -6,10 +6,14 @@
 package composite
 
 import (
+	"fmt"
 	"os"
 	"testing"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -34,4 +38,24 @@ func newEnvWithFunction(t *testing.T, name string, handler functions.Handler, se
 	kind := env.SharedKind(framework.Sample)
 	env.CreateComposition(kind, framework.Step(name, nil))
 	return env, kind, server
+}
+
+// setValue creates or updates a ConfigMap with the value.
+func (env *testEnv) setValue(name, value string) {
+	env.T.Helper()
+	cm := env.ConfigMap(name, nil, map[string]string{"value": value})
+	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"data":{"value":%q}}`, value))
+	err := env.Client.Patch(env.T.Context(), cm, patch)
+	if apierrors.IsNotFound(err) {
+		env.Create(env.ConfigMap(name, nil, map[string]string{"value": value}))
+		return
+	}
+	env.Must(err)
+}
+
+// reconcileCount returns the number of reconciles with the result, across all operators in this
+// process.
+func (env *testEnv) reconcileCount(result string) float64 {
+	env.T.Helper()
+	return framework.Metric(env.T, "crosswatch_reconciles_total", map[string]string{"result": result})
 }

@@ -7,7 +7,9 @@ package composite
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -122,4 +124,9 @@ func TestDisablingResponseCacheTriggersCall(t *testing.T) {
 		calls := server.TotalCalls() - before
 		return calls > 0, strconv.Itoa(calls)
 	})
+}
+
+// countWrites counts the write requests among those that RecordRequests has listed.
+func countWrites(requests []string) int {
+	return len(slices.DeleteFunc(requests, func(r string) bool { return strings.HasPrefix(r, "get ") || strings.HasPrefix(r, "list ") }))
 }

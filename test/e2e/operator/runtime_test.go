@@ -8,6 +8,7 @@ package operator
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strconv"
 	"strings"
 	"sync"
@@ -242,4 +243,28 @@ func TestRuntimeConfigChangeInvalidatesResponses(t *testing.T) {
 	env.Create(config)
 	framework.Update(env.Env, fn, func(f *pkgv1.Function) { f.Spec.RuntimeConfigRef = &pkgv1.RuntimeConfigReference{Name: config.Name} })
 	env.Eventually("the XR to be green", env.HasField(xr, "green", "status", "value"))
+}
+
+func TestPackageHealthIsExported(t *testing.T) {
+	address := framework.FreeAddress(t)
+	env, _, fn := newRuntimeEnv(t, framework.VersionedFunctions("v1"), func(o *app.Options, _ *rest.Config) { o.MetricsBindAddress = address })
+	token := env.metricsToken()
+	scrape := func() string { return env.WaitHTTPStatus("https://"+address+"/metrics", token, http.StatusOK) }
+	expect := func(want string) {
+		t.Helper()
+		env.Eventually(fmt.Sprintf("the value %q", want), func() (bool, string) {
+			_, tail, _ := strings.Cut(scrape(), fmt.Sprintf(`%s{kind="Function",name=%q} `, packageMetric, fn.Name))
+			got, _, _ := strings.Cut(tail, "\n")
+			return got == want, got
+		})
+	}
+	env.WaitCondition(fn, "Healthy", "True", "HealthyPackageRevision")
+	expect("0")
+	if got, want := servedMetrics(scrape())[packageMetric], documentedMetrics(t)[packageMetric]; got != want {
+		t.Errorf("the metric is %v, but documented as %v", got, want)
+	}
+	env.MergePatch(fn, `{"spec":{"package":%q}}`, fn.Spec.Package+"-missing")
+	expect("1")
+	env.Delete(fn)
+	expect("")
 }

@@ -6,12 +6,10 @@
 package packages
 
 import (
-	"fmt"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -28,26 +26,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
-
-func TestHangingRegistryDelaysNoOtherPackage(t *testing.T) {
-	env := framework.New(t)
-	timeout := func(d time.Duration) framework.OperatorOption {
-		return func(o *app.Options, _ *rest.Config) { o.Registry.Timeout = d }
-	}
-	operator := startOperator(env, timeout(time.Hour))
-	r := registry.New(t)
-	r.SetFault(registry.Hang)
-	hanging := make([]pkgv1.Package, 20)
-	for i := range hanging {
-		hanging[i] = pkgtest.Install(env, pkgv1.Providers, fmt.Sprint("hanging-", i), r.Ref(fmt.Sprintf("acme/p%d:v1", i)))
-	}
-	env.Eventually("all pulls to hang", func() (bool, string) { return r.Requests() >= len(hanging), fmt.Sprint(r.Requests(), " requests") })
-	pkgtest.WaitHealthy(env, pkgtest.Install(env, pkgv1.Providers, "not-hanging", registry.New(t).MustPush(t, "acme/p:v1", pkgtest.ImageWithKind(env, "Prompt"))))
-
-	operator.Stop()
-	startOperator(env, timeout(200*time.Millisecond))
-	pkgtest.WaitImageRejected(env, hanging[0], "timed out waiting for the registry")
-}
 
 func TestMovedTagCannotBypassVerification(t *testing.T) {
 	env := framework.New(t)

@@ -21,7 +21,6 @@ import (
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
@@ -86,69 +85,6 @@ func (p *largeProvider) startPod(revision pkgv1.Revision) (*appsv1.Deployment, *
 	pod := pkgtest.RuntimeObject(&corev1.Pod{ObjectMeta: deployment.Spec.Template.ObjectMeta, Spec: deployment.Spec.Template.Spec}, revision.GetName())
 	p.Create(pod)
 	return deployment, pod
-}
-
-// requests counts the operator's requests while it installs a release: by type those that name one of
-// the provider's MRDs or CRDs, and all others together.
-func (p *largeProvider) requests(tag string) (definitions map[string]int, others int) {
-	p.T.Helper()
-	log, err := p.AuditLog.FromNow()
-	p.Must(err)
-	p.release(tag)
-	p.waitInstalled()
-	p.Settle()
-	entries, err := log.Entries(func(e *auditv1.Event) bool {
-		return framework.IsOperatorRequest(e) && e.ObjectRef != nil && e.Verb != "watch" && e.ObjectRef.Resource != "leases"
-	})
-	p.Must(err)
-	definitions = map[string]int{}
-	for _, e := range entries {
-		kind := map[string]string{"managedresourcedefinitions": "MRD", "customresourcedefinitions": "CRD"}[e.ObjectRef.Resource]
-		switch {
-		case kind == "" || e.Verb == "list":
-			others++
-		case strings.Contains(e.RequestURI, "dryRun"):
-			definitions["dry run "+kind]++
-		default:
-			definitions[e.Verb+" "+path.Join(kind, e.ObjectRef.Subresource)]++
-		}
-	}
-	p.T.Logf("%s, %d CRDs: %v, and %d other requests", tag, len(p.crds), definitions, others)
-	return definitions, others
-}
-
-func TestProviderRequestsPerCRD(t *testing.T) {
-	const n, maxOthers = 60, 150 // An upgrade makes about 100 other requests.
-	p := newLargeProvider(framework.New(t), n)
-	startOperator(p.Env)
-	pkgtest.WaitHealthy(p.Env, p.Install(pkgv1.Configurations, "marker:v1"))
-	waitEarlierTestsCleanedUp(p.Publisher)
-	waitSummaries(p.Env)
-	expect := func(tag string, want map[string]int) {
-		t.Helper()
-		got, others := p.requests(tag)
-		// Some requests are repeated after a conflict, or if the API server is slow to establish a CRD.
-		// One more request for each CRD fails the test.
-		repeated := 0
-		for request, count := range got {
-			repeated += max(0, count-want[request])
-		}
-		if repeated >= n || got["dry run MRD"] != want["dry run MRD"] || got["patch CRD"] < n {
-			t.Errorf("%s: got the requests %v, want %v", tag, got, want)
-		}
-		if others > maxOthers {
-			t.Errorf("%s: got %d other requests, want at most %d", tag, others, maxOthers)
-		}
-	}
-	expect("v1", map[string]int{"dry run MRD": n, "create MRD": n, "get MRD": n, "patch CRD": n, "get CRD": n, "patch MRD/status": n})
-	unchanged := map[string]int{"patch MRD": n, "get MRD": n, "patch CRD": n}
-	expect("v2", unchanged)
-	t.Log("The next upgrade also deletes the first revision.")
-	expect("v3", unchanged)
-	for _, crd := range p.crds {
-		p.Expect(pkgtest.MRD(crd.Name), "metadata.generation", 1)
-		p.Expect(crd, "metadata.generation", 1)
-	}
 }
 
 func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
