@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package claimtest has the fixtures that the shared and the exclusive tests of claims both use.
+// Package claimtest has the fixtures that the integration and e2e tests of claims both use.
 package claimtest
 
 import (

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package opstest has the fixtures that the shared and the exclusive tests of Operations both use.
+// Package opstest has the fixtures that the integration and e2e tests of Operations both use.
 package opstest
 
 import (

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pkgtest has the fixtures that the shared and the exclusive tests of packages both use.
+// Package pkgtest has the fixtures that the integration and e2e tests of packages both use.
 package pkgtest
 
 import (

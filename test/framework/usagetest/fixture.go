@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package usagetest has the fixtures that the shared and exclusive tests of Usages have in common.
+// Package usagetest has the fixtures that the integration and e2e tests of Usages have in common.
 package usagetest
 
 import (
