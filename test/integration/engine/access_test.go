@@ -94,7 +94,8 @@ func TestChangeDuringFirstReconcileIsNotMissed(t *testing.T) {
 		if name != xr {
 			return
 		}
-		informer, err := c.Begin(xr).Require(t.Context(), requires(ref))
+		r := c.Begin(xr)
+		informer, err := r.Require(t.Context(), requires(ref))
 		if err != nil {
 			return // enqueued again after the sync
 		}
@@ -102,7 +103,7 @@ func TestChangeDuringFirstReconcileIsNotMissed(t *testing.T) {
 		if seen.Swap(value) == nil {
 			fx.write(secret, "value", "bmV3")
 		}
-		c.Begin(xr).Track(nil, []dependency.Requirement{requires(ref)})
+		r.Track(nil, []dependency.Requirement{requires(ref)})
 	})
 	fx.create(configMaps, ns, "xr", nil)
 	fx.eventually(func() bool { return seen.Load() == "bmV3" }, func() string { return "the XR did not see the update" })
@@ -261,7 +262,8 @@ func TestChangeDuringInformerReplacementIsNotMissed(t *testing.T) {
 		if name != xr {
 			return
 		}
-		informer, err := c.Begin(xr).Require(t.Context(), requires(first))
+		r := c.Begin(xr)
+		informer, err := r.Require(t.Context(), requires(first))
 		if err != nil {
 			return // enqueued again after the sync
 		}
@@ -270,16 +272,16 @@ func TestChangeDuringInformerReplacementIsNotMissed(t *testing.T) {
 			isFirst = false
 			fx.setPolicy(&store.Policy{Mode: store.Projected, CacheBytes: store.DefaultCacheBytes})
 			fx.waitForState(configMaps, watch.Starting)
-			if tracked := c.Begin(xr).TrackedObjects(); len(tracked) != 1 {
+			if tracked := r.TrackedObjects(); len(tracked) != 1 {
 				t.Errorf("got tracked objects %v during the replacement, want %s", tracked, first)
 			}
 			fx.write(obj, "value", "new")
 		}
-		if _, err := c.Begin(xr).Require(t.Context(), requires(second)); err != nil {
-			c.Begin(xr).Fail()
+		if _, err := r.Require(t.Context(), requires(second)); err != nil {
+			r.Fail()
 			return
 		}
-		c.Begin(xr).Track(nil, []dependency.Requirement{requires(first), requires(second)})
+		r.Track(nil, []dependency.Requirement{requires(first), requires(second)})
 		seen.Store(value)
 	})
 	fx.create(secrets, ns, "xr", nil)

@@ -128,7 +128,8 @@ func TestPolicyChangesMissNoUpdate(t *testing.T) {
 		if xr.Namespace != ns || xr.Name != "xr" {
 			return
 		}
-		informer, err := c.Begin(xr).Require(t.Context(), requires(ref))
+		r := c.Begin(xr)
+		informer, err := r.Require(t.Context(), requires(ref))
 		if err != nil {
 			return // enqueued again after the sync
 		}
@@ -138,7 +139,7 @@ func TestPolicyChangesMissNoUpdate(t *testing.T) {
 		} else {
 			c.Enqueue(xr)
 		}
-		c.Begin(xr).Track(nil, []dependency.Requirement{requires(ref)})
+		r.Track(nil, []dependency.Requirement{requires(ref)})
 	})
 	hot := fx.create(configMaps, ns, "hot", nil)
 	fx.create(secrets, ns, "xr", nil)
@@ -170,11 +171,12 @@ func TestMinIntervalCoalescesChanges(t *testing.T) {
 	var runs atomic.Int64
 	var seen atomic.Value
 	c := fx.startWith("paced", secrets, func(c *engine.Controller, xr types.NamespacedName) {
-		c.Begin(xr).Cause()
+		r := c.Begin(xr)
+		r.Cause()
 		if xr.Namespace != ns || xr.Name != "xr" {
 			return
 		}
-		if informer, err := c.Begin(xr).Require(t.Context(), requires(ref)); err == nil {
+		if informer, err := r.Require(t.Context(), requires(ref)); err == nil {
 			runs.Add(1)
 			if obj := informer.Get(ref.Namespace, ref.Name); obj != nil {
 				value, _, _ := unstructured.NestedString(obj.Object, "data", "value")
