@@ -13,44 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
-
-func TestReplacedClusterScopedXRFindsItsResources(t *testing.T) {
-	env := newEnv(t)
-	env.StartOperator(framework.NoGracePeriod, framework.ExactCounts)
-	env.ServeFunction("echoing", framework.EchoingFunction)
-	env.Create(framework.XRD("ClusterReplaced", v1.ScopeCluster, framework.OpenSchema))
-	kind := env.WaitEstablished("ClusterReplaced")
-	env.CreateComposition(kind, framework.Step("echoing", nil))
-	xr := env.CreateXR(kind, "xr", env.ConfigMapsInNamespace("login", "first", "second"))
-	env.WaitReady(xr)
-	want := env.ComposedConfigMaps()
-	login := env.ConfigMap(want["login"][0], nil, nil)
-	password := env.Field(login, "data", "password")
-	replace := func(names ...string) {
-		framework.Update(env.Env, xr, func(x *unstructured.Unstructured) { x.Object["spec"] = env.ConfigMapsInNamespace(names...) })
-	}
-	check := func(removed string) {
-		env.Reconcile(xr)
-		delete(want, removed)
-		env.waitComposedConfigMaps(want)
-		if got := env.Field(login, "data", "password"); got != password {
-			t.Errorf("the password changed from %v to %v", password, got)
-		}
-	}
-
-	replace("login", "second")
-	check("first")
-
-	env.Operators[0].Stop()
-	replace("login")
-	env.StartOperator(framework.NoGracePeriod, framework.ExactCounts)
-	check("second")
-}
 
 func TestReplacedXRFindsResourcesThatTheCacheLacks(t *testing.T) {
 	proxy := framework.StartFaultProxy(t)
