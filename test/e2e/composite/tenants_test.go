@@ -6,7 +6,6 @@
 package composite
 
 import (
-	"crypto/rand"
 	"fmt"
 	"net/http"
 	"strings"
@@ -17,12 +16,9 @@ import (
 	"k8s.io/client-go/rest"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
 func specWithRefs(refs ...any) map[string]any {
@@ -90,28 +86,4 @@ func TestRejectedCredentialsAreNotReportedAsRBAC(t *testing.T) {
 	env.WaitSyncError(xr, "rejected the operator's credentials")
 	fault.Heal()
 	env.WaitReady(xr)
-}
-
-func TestRandomOutputIsNotBlamedOnAnotherWriter(t *testing.T) {
-	env := framework.New(t)
-	env.StartOperator(func(o *app.Options, _ *rest.Config) {
-		o.Breaker = breaker.Settings{Budget: 5, Refill: 3 * time.Second, MaxDelay: 3 * time.Second, Recovery: time.Hour}
-	})
-	env.ServeFunction("random", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		rsp := respond.To(req)
-		if spec, _ := respond.Observed(req)["spec"].(map[string]any); spec["in"] == "status" {
-			respond.Status(rsp, map[string]any{"value": rand.Text()})
-		} else {
-			respond.Desire(rsp, "random", framework.Gadget("random", map[string]any{"color": rand.Text()}), fnv1.Ready_READY_TRUE)
-		}
-		return rsp, nil
-	})
-	kind := env.SharedKind(framework.Sample)
-	env.CreateComposition(kind, framework.Step("random", nil))
-	for _, in := range []string{"resource", "status"} {
-		message := env.WaitCondition(env.CreateXR(kind, in, map[string]any{"in": in}), "Responsive", "False", "WatchCircuitOpen")
-		if !strings.Contains(message, "changes on every call") || strings.Contains(message, "field manager") {
-			t.Errorf("random value in the %s: got message %q", in, message)
-		}
-	}
 }

@@ -265,3 +265,17 @@ func TestCircuitChargesOnlyEventTriggeredWrites(t *testing.T) {
 		t.Error("the circuit opened")
 	}
 }
+
+func TestBudgetGrowsWithTrackedDependencies(t *testing.T) {
+	const perDependency = 10
+	l := newLoopFixture(t, "grows", withoutRefill, func(c *engine.Config) { c.Breaker.PerDependency = perDependency })
+	composed := []dependency.Reference{named(secrets, l.name.Namespace, "contested"), named(secrets, l.name.Namespace, "other")}
+	l.c.Begin(l.name).Track(composed, nil)
+	for range perDependency * len(composed) {
+		l.reconcile(l.obj)
+		if l.circuit().Open {
+			t.Fatalf("the circuit opened after %d changes", l.times)
+		}
+		l.change(l.contested)
+	}
+}
