@@ -11,7 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -20,6 +22,10 @@ import (
 )
 
 func TestAdmissionRewriteIsUndoneAfterThePolicyIsRemoved(t *testing.T) {
+	policies := schema.GroupKind{Group: "admissionregistration.k8s.io", Kind: "MutatingAdmissionPolicy"}
+	if _, err := framework.SharedCluster().Admin.RESTMapper().RESTMapping(policies, "v1"); meta.IsNoMatchError(err) {
+		t.Skip("this version of Kubernetes does not serve MutatingAdmissionPolicy v1")
+	}
 	const deployment = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: %s, namespace: %s}, spec: {selector: {matchLabels: {app: web}},
 		template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: original}]}}}}`
 	imageOf := func(u *unstructured.Unstructured) string {
