@@ -18,30 +18,23 @@ type binaries struct {
 	controllerManager        string // empty unless requested
 }
 
-// findBinaries searches KUBEBUILDER_ASSETS, or bin/k8s if it is unset. It searches both for
-// kube-controller-manager, which envtest releases do not include.
+// findBinaries searches KUBEBUILDER_ASSETS, or bin/k8s if it is unset.
 func findBinaries(controllerManager bool) (binaries, error) {
-	built, err := buildDir()
+	dir, err := assetsDir()
 	if err != nil {
 		return binaries{}, err
 	}
-	dir := os.Getenv(assetsVariable)
-	if dir == "" {
-		dir = built
-	}
 
-	var found binaries
 	var errs []error
-	find := func(path *string, name string, dirs ...string) {
-		var err error
-		*path, err = findBinary(name, dirs...)
+	find := func(name string) string {
+		path := filepath.Join(dir, name)
+		_, err := os.Stat(path)
 		errs = append(errs, err)
+		return path
 	}
-	find(&found.etcd, "etcd", dir)
-	find(&found.apiServer, "kube-apiserver", dir)
-	find(&found.kubectl, "kubectl", dir)
+	found := binaries{etcd: find("etcd"), apiServer: find("kube-apiserver"), kubectl: find("kubectl")}
 	if controllerManager {
-		find(&found.controllerManager, "kube-controller-manager", dir, built)
+		found.controllerManager = find("kube-controller-manager")
 	}
 	if err := errors.Join(errs...); err != nil {
 		return binaries{}, fmt.Errorf("run `make controlplane`, or set %s to a directory of the control plane's binaries: %w", assetsVariable, err)
@@ -49,21 +42,12 @@ func findBinaries(controllerManager bool) (binaries, error) {
 	return found, nil
 }
 
-func findBinary(name string, dirs ...string) (string, error) {
-	for _, dir := range dirs {
-		path, err := filepath.Abs(filepath.Join(dir, name))
-		if err != nil {
-			return "", fmt.Errorf("cannot resolve %q: %w", filepath.Join(dir, name), err)
-		}
-		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
-			return path, nil
-		}
+// assetsDir returns KUBEBUILDER_ASSETS, or else bin/k8s in the module that contains the working
+// directory. The path is absolute.
+func assetsDir() (string, error) {
+	if dir := os.Getenv(assetsVariable); dir != "" {
+		return filepath.Abs(dir)
 	}
-	return "", fmt.Errorf("%s is not in %q", name, dirs)
-}
-
-// buildDir returns bin/k8s in the module that contains the working directory.
-func buildDir() (string, error) {
 	start, err := os.Getwd()
 	if err != nil {
 		return "", fmt.Errorf("cannot find the working directory: %w", err)
