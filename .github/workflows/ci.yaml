@@ -13,9 +13,14 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  ci:
+  # The targets of .ci/run.
+  make:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        targets: [verify, demo-check demo-platform tour, test, test-race, test-ci]
     steps:
     - uses: actions/checkout@v4
       with:
@@ -23,18 +28,21 @@ jobs:
     - uses: actions/setup-go@v5
       with:
         go-version-file: go.mod
-        cache-dependency-path: "**/go.sum"
-    - name: Cache the control plane
-      uses: actions/cache@v4
+        cache: false
+    # Each job compiles different packages, so it needs its own cache.
+    - uses: actions/cache@v4
       with:
-        path: bin/k8s
-        key: controlplane-${{ runner.os }}-${{ hashFiles('hack/controlplane/go.mod', 'hack/controlplane/build.sh') }}
-    - run: .ci/run
-    - name: Keep the test results
-      if: ${{ !cancelled() }}
+        path: |
+          ~/.cache/go-build
+          ~/.cache/golangci-lint
+          ~/go/pkg/mod
+        key: go-${{ matrix.targets }}-${{ hashFiles('**/go.sum') }}
+    - run: make ${{ matrix.targets }}
+    - name: Keep the logs of failed scenarios
+      if: ${{ failure() }}
       uses: actions/upload-artifact@v4
       with:
-        name: test-results
+        name: ${{ matrix.targets }}-logs
         path: dist/test
         if-no-files-found: ignore
 

@@ -16,11 +16,13 @@ jobs:
       fail-fast: false
       matrix:
         include:
-        - {name: all, make: test-all RACE=true}
-        - {name: simulated, make: test-sim DURATION=3h CRASH_EVERY=1}
-        - {name: scenarios-on-a-real-server, make: test-sim SERVER=real SEEDS=10}
-        - {name: soak, make: test-soak RACE=true}
-        - {name: fuzz, make: fuzz RACE=true FUZZTIME=5m}
+        - {name: oldest-kubernetes, run: make test-all KUBERNETES=1.30}
+        - {name: newest-kubernetes, run: make test-all KUBERNETES=1.37}
+        - {name: race, run: make test-all CGO_ENABLED=1 TESTFLAGS=-race}
+        - {name: simulated, run: hack/simulate.sh 3h make test-sim CRASH_EVERY=1}
+        - {name: scenarios-on-a-real-server, run: make test-sim SERVER=real SEEDS=10}
+        - {name: soak, run: make test-soak}
+        - {name: fuzz, run: make fuzz FUZZTIME=5m}
     steps:
     - uses: actions/checkout@v4
       with:
@@ -29,13 +31,8 @@ jobs:
       with:
         go-version-file: go.mod
         cache-dependency-path: "**/go.sum"
-    - name: Cache the control plane
-      uses: actions/cache@v4
-      with:
-        path: bin/k8s
-        key: controlplane-${{ runner.os }}-${{ hashFiles('hack/controlplane/go.mod', 'hack/controlplane/build.sh') }}
-    - run: make ${{ matrix.make }}
-    - name: Keep the test results and failing fuzz inputs
+    - run: ${{ matrix.run }}
+    - name: Keep the logs of failed scenarios and the failing fuzz inputs
       if: ${{ !cancelled() }}
       uses: actions/upload-artifact@v4
       with:
