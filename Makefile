@@ -5,25 +5,21 @@ SHELL := /usr/bin/env bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# The binaries, the tests, the tools, the linter and hack/controlplane all use BUILD_ENV, so only the
-# race detector compiles the dependencies again. -trimpath lets all checkouts share the build cache.
-export GOFLAGS := $(sort $(GOFLAGS) $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false)
-BUILD_ENV := CGO_ENABLED=0
-GO_BUILD  := $(BUILD_ENV) go build
+# The binaries, the tests, the tools, the linter and the control plane all use these settings, so only
+# the race detector compiles the dependencies again. -trimpath lets all checkouts share the build cache.
+export GOFLAGS     := $(sort $(GOFLAGS) $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false)
+export CGO_ENABLED := 0
 
 # Tools run from the modules that pin them; Go builds each once and keeps it in its cache.
-CONTROLLER_GEN := $(BUILD_ENV) go tool -modfile=hack/tools/go.mod controller-gen
-KUSTOMIZE      := $(BUILD_ENV) go tool -modfile=$(CURDIR)/hack/tools/go.mod kustomize
-CRD_REF_DOCS   := $(BUILD_ENV) go tool -modfile=hack/tools/go.mod crd-ref-docs
-GOTESTSUM      := "$$($(BUILD_ENV) go tool -n -modfile=$(CURDIR)/hack/tools/go.mod gotestsum)"
-GOLANGCI_LINT  := $(BUILD_ENV) "$$($(BUILD_ENV) go tool -n -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint)"
+CONTROLLER_GEN := go tool -modfile=hack/tools/go.mod controller-gen
+KUSTOMIZE      := go tool -modfile=$(CURDIR)/hack/tools/go.mod kustomize
+CRD_REF_DOCS   := go tool -modfile=hack/tools/go.mod crd-ref-docs
+GOLANGCI_LINT  := "$$(go tool -n -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint)"
 KUBECTL        ?= kubectl
 
-# The directory of etcd, kube-apiserver and kubectl, for test/framework/controlplane.
-ASSETS := $(abspath $(or $(KUBEBUILDER_ASSETS),bin/k8s))
-CONTROLPLANE_BUILD := hack/controlplane/build.sh
-DEMO_CONTROLPLANE  := etcd kube-apiserver kubectl
-TEST_CONTROLPLANE  := $(DEMO_CONTROLPLANE) kube-controller-manager
+# Each choice of KUBEBUILDER_ASSETS or KUBERNETES=1.30 has its own directory of control plane binaries.
+ASSETS := $(CURDIR)/bin/k8s$(if $(KUBEBUILDER_ASSETS),-assets,$(KUBERNETES:%=-%))
+INSTALL_CONTROLPLANE := hack/controlplane/install.sh $(ASSETS) etcd kube-apiserver kubectl
 
 # The output of crosswatch --version.
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
@@ -53,11 +49,11 @@ help: ## List the targets.
 
 .PHONY: build
 build: ## Build the operator: bin/crosswatch.
-	$(GO_BUILD) -ldflags '$(LDFLAGS)' -o bin/crosswatch ./cmd/crosswatch
+	@hack/go-build.sh bin/ '$(LDFLAGS)' ./cmd/crosswatch
 
 .PHONY: build-plugin
 build-plugin: ## Build the kubectl plugin and its completion helper: bin/kubectl-crosswatch.
-	$(GO_BUILD) -ldflags '-s -w $(LDFLAGS)' -o bin/kubectl-crosswatch ./cmd/kubectl-crosswatch
+	@hack/go-build.sh bin/ '$(LDFLAGS)' ./cmd/kubectl-crosswatch
 	ln -sf kubectl-crosswatch bin/kubectl_complete-crosswatch
 
 .PHONY: image
@@ -73,12 +69,12 @@ build-installer: ## Render CONFIG=config/default with image IMG into dist/instal
 	$(KUSTOMIZE) build dist/installer >dist/install.yaml
 
 .PHONY: controlplane
-controlplane: ## Install etcd, kube-apiserver, kubectl and kube-controller-manager into bin/k8s (CONTROLPLANE=build|download).
-	@$(CONTROLPLANE_BUILD) $(TEST_CONTROLPLANE)
+controlplane: ## Install etcd, kube-apiserver, kubectl and kube-controller-manager into bin/k8s. KUBERNETES=1.30 selects a version, for any target.
+	@$(INSTALL_CONTROLPLANE) kube-controller-manager
 
 .PHONY: clean
-clean: ## Remove build output, except the control plane in bin/k8s, which takes minutes to rebuild.
-	rm -rf $(filter-out bin/k8s,$(wildcard bin/*)) dist
+clean: ## Remove build output, except the control planes.
+	rm -rf $(filter-out bin/k8s%,$(wildcard bin/*)) dist
 
 ##@ Release
 
@@ -114,7 +110,7 @@ publish: ## Push the image and chart of make release to RELEASE_REGISTRY=, and s
 
 .PHONY: vulncheck
 vulncheck: ## Check the operator and the plugin against the Go vulnerability database.
-	$(BUILD_ENV) go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./cmd/...
+	go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./cmd/...
 
 .PHONY: lint-workflows
 lint-workflows: ## Lint the GitHub Actions workflows with an installed actionlint.
@@ -134,7 +130,7 @@ generate: ## Generate code, CRDs, RBAC roles, the Helm chart and the API referen
 	dir=$$(mktemp -d) && $(CONTROLLER_GEN) crd:maxDescLen=0,generateEmbeddedObjectMeta=true paths=./api/pkg/... output:crd:artifacts:config=$$dir && \
 		mv $$dir/$(LARGE_CRD) config/crd/bases && rm -r $$dir
 	$(CONTROLLER_GEN) rbac:roleName=crosswatch paths='{./cmd/...,./controllers/...,./webhooks/...}' output:rbac:artifacts:config=config/rbac
-	$(BUILD_ENV) hack/generate-function.sh
+	hack/generate-function.sh
 	$(CRD_REF_DOCS) --config=hack/api-reference/config.yaml --templates-dir=hack/api-reference --renderer=markdown \
 		--source-path=api --max-depth=30 --log-level=WARN --output-path=docs/reference/api.md
 	@$(MAKE) --no-print-directory generate-chart
@@ -142,7 +138,7 @@ generate: ## Generate code, CRDs, RBAC roles, the Helm chart and the API referen
 .PHONY: generate-chart
 generate-chart: ## Generate only the Helm chart's manifests and flags, from config and the operator.
 	hack/chart/generate.sh env $(KUSTOMIZE) build
-	$(BUILD_ENV) go run ./hack/chart >charts/crosswatch/generated/flags.yaml
+	go run ./hack/chart >charts/crosswatch/generated/flags.yaml
 
 MKDOCS ?= mkdocs
 
@@ -173,64 +169,47 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 ##@ Test
 
 # See docs/development/testing.md. RUN=regexp selects tests, and TESTFLAGS are passed to go test.
-# RACE=true uses the race detector for every package, and RACE=ci for those with the most concurrency.
-RACE       ?= false
-RACED_false =
-RACED_true  = %
-RACED_ci    = $(CONCURRENT) ./test/integration ./test/exclusive/engine
-RACED       = $(if $(filter false true ci,$(RACE)),$(RACED_$(RACE)),$(error RACE=$(RACE) must be false, true or ci))
-# By default, the race detector sleeps for a second before each binary exits.
-RACE_ENV   := CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
-
-# $(call packages,arguments of go list) lists the packages that have tests, as relative paths.
-packages = $(patsubst github.com/crosswatch-io/crosswatch/%,./%,$(or \
-	$(shell $(BUILD_ENV) go list -e -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1)),$(error go list $(1) found no tests)))
-
-# $(call go-test,packages,flags,environment,-race or nothing) does nothing without packages. The
-# linter runs vet, and omitting debug information makes linking faster.
-go-test = $(if $(1),$(3) KUBEBUILDER_ASSETS=$(ASSETS) $(GOTESTSUM) --format pkgname --jsonfile dist/test/$@$(4).json -- \
-	$(4) -vet=off -ldflags='-s -w' -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS) $(2) $(1))
-
-# $(call run-tests,packages,flags,environment) tests each package once, with or without the race detector.
-define run-tests
-@rm -f dist/test/$@.json dist/test/$@-race.json
-@$(call go-test,$(filter $(RACED),$(1)),$(2),$(3) $(RACE_ENV),-race)
-@$(call go-test,$(filter-out $(RACED),$(1)),$(2),$(3) $(BUILD_ENV),)
-endef
-
-UNCACHED   = $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
-SLOW_TAGS := -tags exclusive,e2e,sim
-
-# A package is concurrent if it starts a goroutine or imports a sync package.
-UNTAGGED   = $(call packages,./...)
-CONCURRENT = $(patsubst %/,%,$(dir $(shell grep -lE '"sync|/sync/|^[[:space:]]*go ' $(UNTAGGED:%=%/*.go))))
-TOOLING    = $(filter-out ./docs,$(filter ./examples/% ./hack ./hack/% ./test/%,$(UNTAGGED)))
-UNIT       = $(filter-out $(TOOLING),$(UNTAGGED))
-
-# Each package of the slower tiers has its own control plane, and JOBS of them run at once. The
-# slowest start first; go test ignores the duplicates. They share the operator binary. The properties in
-# test/sim run here too, for admission, packages and the defaults of built-in kinds.
-JOBS      ?= 3
-SLOWEST   := ./test/e2e/install ./test/e2e/sharding ./test/e2e/plugin ./test/sim/safety ./test/exclusive/composite \
-	./test/exclusive/operator ./test/e2e/outage ./test/e2e/restore
-EXCLUSIVE  = $(call packages,$(SLOW_TAGS) ./test/exclusive/... ./test/sim/... ./test/framework/controlplane)
-E2E        = $(call packages,$(SLOW_TAGS) ./test/e2e/...)
-test-all test-e2e: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
+# The linter runs vet. Tests on a control plane often wait, so JOBS packages run at once. They read
+# manifests through kubectl, which Go's test cache does not notice, so they need -count 1.
+JOBS   ?= 4
+GO_TEST = KUBEBUILDER_ASSETS=$(ASSETS) go test -vet=off -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)')
+UNIT   := ./api/... ./cmd/... ./controllers/... ./docs ./examples/... ./hack/... ./internal/... ./webhooks/...
+test-ci test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
 .PHONY: test
-test: test-unit test-sim test-integration ## Run the unit, simulation and integration tiers. RACE=true enables the race detector in any tier.
+test: controlplane ## Run the unit tests, the simulated scenarios and the main integration tests.
+	$(GO_TEST) $(UNIT) $(TESTFLAGS)
+	$(GO_TEST) -count 1 -tags integration -short ./test/... $(TESTFLAGS)
 
-# One go test command runs both tiers, so that neither waits for the other's slowest package.
+.PHONY: test-ci
+test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to make test and make test-race.
+	$(GO_TEST) -count 1 -tags integration,ci ./test/e2e/... ./test/integration $(TESTFLAGS)
+	SERVER=real $(GO_TEST) -count 1 ./test/sim/safety $(TESTFLAGS)
+
 .PHONY: test-all
-test-all: test test-tooling build controlplane ## Run make test, make test-tooling, and the exclusive and end-to-end tiers.
-	$(call run-tests,$(SLOWEST) $(EXCLUSIVE) $(E2E),$(UNCACHED) $(SLOW_TAGS),SERVER=real)
+test-all: build controlplane test-modules ## Run all tests that need no outside program.
+	$(GO_TEST) -tags integration,ci,slow $(UNIT) $(TESTFLAGS)
+	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/... $(TESTFLAGS)
+	SERVER=real $(GO_TEST) -count 1 ./test/sim/... $(TESTFLAGS)
 
-.PHONY: test-tooling
-test-tooling: ## Test the test harness, examples, hack, the image, the Helm chart and the Argo CD health script.
-	$(call run-tests,$(TOOLING))
-	$(BUILD_ENV) go -C charts/test test -vet=off -count 1 ./...
-	$(BUILD_ENV) go -C hack/image test -vet=off ./...
-	$(BUILD_ENV) go -C config/argocd/test test -vet=off -count 1 ./...
+.PHONY: test-race
+test-race: controlplane ## Test the tracker, the engine and the function runner with the race detector. Needs a C compiler.
+	CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci ./test/integration/engine \
+		./internal/dependency/... ./internal/engine/... ./internal/function/... ./internal/selectioncache $(TESTFLAGS)
+
+.PHONY: test-sim
+test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run only the simulated scenarios, with SEED=1. SERVER=real uses a control plane.
+	$(GO_TEST) -count 1 ./test/sim/... $(TESTFLAGS)
+
+.PHONY: test-integration
+test-integration: controlplane ## Run only the integration and conformance tests.
+	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/integration/... $(TESTFLAGS)
+
+.PHONY: test-modules
+test-modules: ## Test the Helm chart, the image builder and the Argo CD health script.
+	cd charts/test && $(GO_TEST) -count 1 ./...
+	cd hack/image && $(GO_TEST) ./...
+	cd config/argocd/test && $(GO_TEST) -count 1 ./...
 
 # promtool reads a plain rule file, which is the spec of the PrometheusRule.
 .PHONY: test-alerts
@@ -239,41 +218,11 @@ test-alerts: ## Test the alerting rules with an installed promtool.
 	sed '1,/^spec:/d' config/prometheus/rules.yaml >dist/alerts.yaml
 	promtool test rules config/prometheus/rules_test.yaml
 
-.PHONY: test-unit
-test-unit: ## Run the tests of the operator, the plugin and the documentation that need no control plane.
-	$(call run-tests,$(UNIT))
-
-# Simulations are bound by the CPU, so only RACE=true uses the race detector for them.
-test-sim: RACED_ci =
-.PHONY: test-sim
-test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run the scenarios in simulated time, with SEED=1. DURATION=30m tries further seeds. SERVER=real uses a control plane.
-ifdef DURATION
-	@hack/simulate.sh $(DURATION) $(MAKE) --no-print-directory test-sim DURATION=
-else
-	$(call run-tests,./test/integration $(call packages,-tags sim ./test/sim/...),$(UNCACHED) -tags sim)
-endif
-
-.PHONY: test-integration
-test-integration: controlplane ## Run the tests that share one operator with the shipped defaults. RUN=regexp selects tests in any tier.
-	$(call run-tests,./test/integration,$(UNCACHED) -tags integration)
-
-.PHONY: test-exclusive
-test-exclusive: controlplane ## Run the tests that need their own operator or options.
-	$(call run-tests,$(EXCLUSIVE),$(UNCACHED) $(SLOW_TAGS),SERVER=real)
-
-.PHONY: test-e2e
-test-e2e: build controlplane ## Test installation, restore, outages, failover, sharding and the plugin.
-	$(call run-tests,$(E2E),$(UNCACHED) $(SLOW_TAGS))
-
-.PHONY: slowest-tests
-slowest-tests: ## List the 20 slowest tests of the latest run of each tier.
-	@cat dist/test/*.json | $(GOTESTSUM) tool slowest --num 20
-
 .PHONY: conformance
 conformance: ## Run the conformance cases on the cluster in kubeconfig CLUSTER= with REGISTRY=, or else on a local control plane.
 ifdef CLUSTER
 	@$(MAKE) --no-print-directory bin/function-scripted
-	$(BUILD_ENV) go run ./test/framework/conformance/cmd/conformance --kubeconfig='$(CLUSTER)' --registry='$(REGISTRY)' --function=$(FUNCTION) --run='$(value RUN)'
+	go run ./test/framework/conformance/cmd/conformance --kubeconfig='$(CLUSTER)' --registry='$(REGISTRY)' --function=$(FUNCTION) --run='$(value RUN)'
 else
 	@$(MAKE) --no-print-directory test-integration RUN='TestConformance/$(value RUN)'
 endif
@@ -283,28 +232,28 @@ endif
 test-cluster: ## Run the getting-started guide, packages, the Helm chart and an upgrade on a QEMU node, or on kubeconfig CLUSTER= with REGISTRY=.
 	$(if $(CLUSTER),,hack/node/node.sh check)
 	go mod download && go -C hack/image mod download && $(KUSTOMIZE) version
-	$(GO_BUILD) -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/{function,provider}
-	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' go test -tags external -count 1 -timeout 90m -vet=off -v \
+	go build -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/{function,provider}
+	CLUSTER='$(abspath $(CLUSTER))' go test -tags external -count 1 -timeout 90m -vet=off -v \
 		$(if $(CLUSTER),,-exec '$(CURDIR)/hack/node/node.sh run') $(if $(RUN),-run '$(value RUN)') ./test/e2e/cluster
 
 .PHONY: bin/function-scripted
 bin/function-scripted:
-	GOOS=linux $(GO_BUILD) -ldflags '-s -w' -o $@ ./test/framework/conformance/cmd/function-scripted
+	GOOS=linux go build -ldflags '-s -w' -o $@ ./test/framework/conformance/cmd/function-scripted
 
 .PHONY: test-interop
 test-interop: require-image build-plugin bin/function-scripted ## Test against real Crossplane from Helm chart CHART=, on kubeconfig CLUSTER= with REGISTRY= and IMG=.
-	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' go test -tags external -count 1 -timeout 120m -vet=off -v $(if $(RUN),-run '$(value RUN)') ./test/e2e/interop
+	CLUSTER='$(abspath $(CLUSTER))' go test -tags external -count 1 -timeout 120m -vet=off -v $(if $(RUN),-run '$(value RUN)') ./test/e2e/interop
 
 .PHONY: test-gitops
 test-gitops: require-image build-plugin ## Run examples/gitops under real Argo CD with manifests ARGOCD=, on kubeconfig CLUSTER= with IMG=. CHART= starts on Crossplane.
-	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' ARGOCD='$(abspath $(ARGOCD))' CHART='$(abspath $(CHART))' CROSSWATCH_TEST_TIMEOUT=$(or $(CROSSWATCH_TEST_TIMEOUT),10m) \
-		go test -tags external -count 1 -timeout 60m -vet=off -ldflags='-s -w' -v $(if $(RUN),-run '$(value RUN)') ./test/e2e/gitops
+	CLUSTER='$(abspath $(CLUSTER))' ARGOCD='$(abspath $(ARGOCD))' CHART='$(abspath $(CHART))' CROSSWATCH_TEST_TIMEOUT=$(or $(CROSSWATCH_TEST_TIMEOUT),10m) \
+		go test -tags external -count 1 -timeout 60m -vet=off -v $(if $(RUN),-run '$(value RUN)') ./test/e2e/gitops
 
 # TestSoakStorm needs throughput, so it runs without the race detector.
 .PHONY: test-soak
 test-soak: controlplane ## Run the long tests of event storms, crashes, outages and leaks.
-	SOAK=true KUBEBUILDER_ASSETS=$(ASSETS) $(RACE_ENV) go test -tags exclusive,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip TestSoakStorm ./test/exclusive/composite ./test/e2e/outage ./test/exclusive/engine
-	SOAK=true KUBEBUILDER_ASSETS=$(ASSETS) $(BUILD_ENV) go test -tags exclusive -count 1 -p 1 -timeout 0 -v -run TestSoakStorm ./test/exclusive/composite
+	SOAK=true CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci,slow -p 1 -timeout 0 -v -run Soak -skip TestSoakStorm ./test/e2e/... ./test/integration/engine
+	SOAK=true $(GO_TEST) -count 1 -tags integration,ci,slow -timeout 0 -v -run TestSoakStorm ./test/e2e/composite
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME=60s.
@@ -312,16 +261,16 @@ fuzz: ## Run each fuzz target for FUZZTIME=60s.
 
 .PHONY: bench
 bench: ## Run the benchmark BENCH=platform. BENCH=list describes them all.
-	@$(BUILD_ENV) KUBEBUILDER_ASSETS=$(ASSETS) hack/bench.sh $(BENCH)
+	@ASSETS=$(ASSETS) hack/bench.sh $(BENCH)
 
 ##@ Demo
 
 # The demo runs the operator in its own process. One go build compiles and links in parallel.
-DEMO_BUILD = $(GO_BUILD) -ldflags '-s -w $(LDFLAGS)' -o bin/ ./examples/demo ./cmd/kubectl-crosswatch ./examples/packages/cmd/function
+DEMO_BUILD = @hack/go-build.sh bin/ '$(LDFLAGS)' ./examples/demo ./cmd/kubectl-crosswatch ./examples/packages/cmd/function
 
 .PHONY: bin/demo
 bin/demo:
-	@$(CONTROLPLANE_BUILD) $(DEMO_CONTROLPLANE)
+	@$(INSTALL_CONTROLPLANE)
 	$(DEMO_BUILD)
 
 .PHONY: bin/provider

@@ -21,7 +21,7 @@ list() {
 
 bench() { # arguments of test/bench
 	go build -o bin/bench ./test/bench
-	bin/bench "$@"
+	KUBEBUILDER_ASSETS=$ASSETS bin/bench "$@"
 }
 
 operator() { # arguments of test/bench
@@ -32,7 +32,7 @@ operator() { # arguments of test/bench
 measure() { # pattern of test names
 	make --no-print-directory controlplane
 	# Without GOGC, the API server of a test would collect garbage less often than a real one.
-	MEASURE=1 GOGC=${GOGC:-100} go test -tags exclusive -vet=off -count 1 -timeout 30m -v -run "$1" \
+	KUBEBUILDER_ASSETS=$ASSETS MEASURE=1 GOGC=${GOGC:-100} go test -tags integration,ci,slow -vet=off -count 1 -timeout 30m -v -run "$1" \
 		$(grep -rlE "^func ($1)" test | xargs -n1 dirname | sort -u | sed 's|^|./|')
 }
 

@@ -9,7 +9,7 @@
 set -euo pipefail
 
 if [[ ! $1 =~ ^([0-9]+)([smh])$ ]]; then
-	echo "simulate: DURATION=$1 must be a number followed by s, m or h" >&2
+	echo "simulate: the duration $1 must be a number followed by s, m or h" >&2
 	exit 2
 fi
 case ${BASH_REMATCH[2]} in
