@@ -34,6 +34,9 @@ func TestOperatorMatchesReference(t *testing.T) {
 	if framework.IsSimulated() {
 		count = 12
 	}
+	if testing.Short() {
+		count = 3
+	}
 	framework.SeededScenario(t, framework.FirstSeed, func(t *testing.T) { compareWithReference(framework.New(t), framework.Seeds(count)) })
 	if !framework.IsSimulated() {
 		expectCacheHits(t)

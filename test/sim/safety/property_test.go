@@ -15,6 +15,7 @@ import (
 
 const (
 	defaultSeeds = 10
+	shortSeeds   = 2
 	stepsPerSeed = 12
 )
 
@@ -112,6 +113,9 @@ func TestDataIsLostOnlyWithConsent(t *testing.T) {
 	count := uint64(defaultSeeds)
 	if !framework.IsSimulated() {
 		count = coveringSeeds
+	}
+	if testing.Short() {
+		count = shortSeeds
 	}
 	shared, revoked := &restarts{}, &revocations{states: map[string]int{}}
 	t.Cleanup(func() { revoked.expectAllStates(t) })

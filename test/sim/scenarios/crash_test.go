@@ -68,11 +68,16 @@ func TestCrashAtEveryWriteEndsInTheSameState(t *testing.T) {
 	}
 }
 
-// sampleCrashes returns every nth crash, starting at one that depends on the seed. A real cluster gets two.
+// sampleCrashes returns every nth crash, starting at one that depends on the seed. A real cluster
+// and -short get two.
 func sampleCrashes(writes int) (crashes []framework.Crash) {
-	every, downtimes := 5, []time.Duration{0, time.Minute} // An odd n alternates between before and after.
-	if !framework.IsSimulated() {
-		every, downtimes = writes|1, downtimes[:1]
+	every := 5 // An odd n alternates between before and after.
+	if testing.Short() || !framework.IsSimulated() {
+		every = writes | 1
+	}
+	downtimes := []time.Duration{0}
+	if framework.IsSimulated() {
+		downtimes = append(downtimes, time.Minute)
 	}
 	if n, err := strconv.Atoi(os.Getenv("CRASH_EVERY")); err == nil {
 		every = n
