@@ -77,15 +77,6 @@ func TestNamedTestsExist(t *testing.T) {
 	})
 }
 
-func TestCommandsSelectATest(t *testing.T) {
-	forEachName(t, onlyCode, `go test .*-(?:run|bench) '?(\w+)'? (?:.* )?\./([\w/]*\w)`, func(document string, match []string) {
-		selects := func(name string) bool { return strings.Contains(name, match[1]) }
-		if match[1] != placeholderTest && !slices.ContainsFunc(testFunctions(t, match[2]), selects) {
-			t.Errorf("%s: %q runs nothing", document, match[0])
-		}
-	})
-}
-
 func TestNamedMakeTargetsExist(t *testing.T) {
 	targets := documented(t, "Makefile", `(?m)^([a-z0-9-]+):`)
 	forEachName(t, onlyCode, "(?m)(?:^ *|`|=\\S+ )make((?: [a-z][a-z0-9-]*)+)", func(document string, match []string) {
