@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package framework is the harness of the simulation, integration, exclusive and end-to-end tests.
+// Package framework is the harness of the simulation, integration and end-to-end tests.
 //
 // [Main] starts one control plane for a package, and [New] gives each test a namespace on it. With
 // [SharedOperatorOptions], the package also has one operator, and its tests start with [Parallel].
