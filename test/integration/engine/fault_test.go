@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"strings"
@@ -35,12 +36,12 @@ type fault struct {
 	next      http.RoundTripper
 
 	disabled atomic.Bool
-	left     atomic.Int64 // requests left to intercept; negative means unlimited
+	left     atomic.Int64 // requests left to intercept
 }
 
 func newFault(responder http.RoundTripper, suffixes ...string) *fault {
 	f := &fault{suffixes: suffixes, responder: responder}
-	f.left.Store(-1)
+	f.left.Store(math.MaxInt64)
 	return f
 }
 
@@ -51,7 +52,7 @@ func (f *fault) wrap(next http.RoundTripper) http.RoundTripper {
 
 func (f *fault) RoundTrip(r *http.Request) (*http.Response, error) {
 	for _, suffix := range f.suffixes {
-		if strings.HasSuffix(r.URL.Path, suffix) && !f.disabled.Load() && f.left.Add(-1) != -1 {
+		if strings.HasSuffix(r.URL.Path, suffix) && !f.disabled.Load() && f.left.Add(-1) >= 0 {
 			return f.responder.RoundTrip(r)
 		}
 	}
