@@ -8,6 +8,7 @@ package composite
 import (
 	"testing"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 
@@ -45,7 +46,20 @@ func newClaimEnv(t *testing.T) *claimEnv {
 		env.WaitOffered(databaseXRD())
 		operator.Stop()
 	}
+	t.Cleanup(env.deleteDatabases)
 	return env
+}
+
+// deleteDatabases deletes all claims and their XRs, which would add to the counts of later tests.
+func (env *claimEnv) deleteDatabases() {
+	for _, kind := range []schema.GroupVersionKind{claimKind, claimedKind} {
+		list := &unstructured.UnstructuredList{}
+		list.SetGroupVersionKind(kind)
+		env.Must(env.Client.List(framework.CleanupContext(env.T), list))
+		for i := range list.Items {
+			env.Delete(&list.Items[i])
+		}
+	}
 }
 
 // restartOperator stops the test's operator, if it has one, and starts another.
