@@ -20,7 +20,6 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 envtest_default=1.37.0
 envtest_index=${ENVTEST_INDEX:-https://raw.githubusercontent.com/kubernetes-sigs/controller-tools/v0.23.0/envtest-releases.yaml}
 conda_default=1.34.3
-conda_etcd=3.4.16
 source_version=$(awk '$1 == "k8s.io/kubernetes" { print substr($2, 2) }' "$here/go.mod")
 stall_seconds=15
 
@@ -82,6 +81,8 @@ from_envtest() {
 	rm "$dir/$archive"
 }
 
+# conda-forge has only etcd 3.4.16. The API server does not request watch progress from that version,
+# so reads from its watch cache time out. etcd is therefore built from source.
 from_conda() {
 	local version=${minor:-$conda_default} conda
 	conda=$(type -P micromamba || type -P mamba || type -P conda)
@@ -90,7 +91,7 @@ from_conda() {
 		return 1
 	fi
 	"$conda" create --yes --quiet --prefix "$dir/conda" --override-channels --channel conda-forge \
-		"kubernetes-server=$version" "kubernetes-client=$version" "etcd=$conda_etcd" || return
+		"kubernetes-server=$version" "kubernetes-client=$version" || return
 	link_binaries "$dir/conda/bin"
 }
 
@@ -137,7 +138,7 @@ shift
 if [[ $assets -ef $dir ]]; then assets=; fi
 if [[ -n $assets ]]; then sources=KUBEBUILDER_ASSETS; fi
 
-inputs="$envtest_default $conda_default $conda_etcd $source_version $dir $assets"
+inputs="$envtest_default $conda_default $source_version $dir $assets"
 is_current() {
 	[[ -f $dir/.inputs && -x $dir/kube-apiserver ]] || return
 	[[ $(<"$dir/.inputs") == "$inputs" && $sources == *$(<"$dir/.source")* ]]
