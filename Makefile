@@ -172,38 +172,40 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 # The linter runs vet. Tests on a control plane often wait, so JOBS packages run at once. They read
 # manifests through kubectl, which Go's test cache does not notice, so they need -count 1.
 JOBS   ?= 4
-GO_TEST = KUBEBUILDER_ASSETS=$(ASSETS) go test -vet=off -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)')
+GO_TEST = KUBEBUILDER_ASSETS=$(ASSETS) go test -vet=off -timeout 40m -p $(JOBS)
+ARGS    = $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
 UNIT   := ./api/... ./cmd/... ./controllers/... ./docs ./examples/... ./hack/... ./internal/... ./webhooks/...
 test-ci test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
 .PHONY: test
 test: controlplane ## Run the unit tests, the simulated scenarios and the main integration tests.
-	$(GO_TEST) $(UNIT) $(TESTFLAGS)
-	$(GO_TEST) -count 1 -tags integration -short ./test/... $(TESTFLAGS)
+	$(GO_TEST) $(UNIT) $(ARGS)
+	$(GO_TEST) -count 1 -tags integration -short ./test/... $(ARGS)
 
 .PHONY: test-ci
 test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to make test and make test-race.
-	$(GO_TEST) -count 1 -tags integration,ci ./test/e2e/... ./test/integration $(TESTFLAGS)
-	SERVER=real $(GO_TEST) -count 1 ./test/sim/safety $(TESTFLAGS)
+	$(GO_TEST) -count 1 -tags integration,ci ./test/integration ./test/e2e/... ./test/sim/safety ./test/sim/differential $(ARGS)
+	$(GO_TEST) -count 1 -run TestCrashAtEveryWrite ./test/sim/scenarios $(ARGS)
+	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestAPIServer' ./test/sim/safety ./test/sim/scenarios $(ARGS)
 
 .PHONY: test-all
 test-all: build controlplane test-modules ## Run all tests that need no outside program.
-	$(GO_TEST) -tags integration,ci,slow $(UNIT) $(TESTFLAGS)
-	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/... $(TESTFLAGS)
-	SERVER=real $(GO_TEST) -count 1 ./test/sim/... $(TESTFLAGS)
+	$(GO_TEST) -tags integration,ci,slow $(UNIT) $(ARGS)
+	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/... $(ARGS)
+	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestAPIServer|Missed|TestOperatorMatches' ./test/sim/... $(ARGS)
 
 .PHONY: test-race
 test-race: controlplane ## Test the tracker, the engine and the function runner with the race detector. Needs a C compiler.
 	CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci ./test/integration/engine \
-		./internal/dependency/... ./internal/engine/... ./internal/function/... ./internal/selectioncache $(TESTFLAGS)
+		./internal/dependency/... ./internal/engine/... ./internal/function/... ./internal/selectioncache $(ARGS)
 
 .PHONY: test-sim
 test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run only the simulated scenarios, with SEED=1. SERVER=real uses a control plane.
-	$(GO_TEST) -count 1 ./test/sim/... $(TESTFLAGS)
+	$(GO_TEST) -count 1 ./test/sim/... $(ARGS)
 
 .PHONY: test-integration
 test-integration: controlplane ## Run only the integration and conformance tests.
-	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/integration/... $(TESTFLAGS)
+	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/integration/... $(ARGS)
 
 .PHONY: test-modules
 test-modules: ## Test the Helm chart, the image builder and the Argo CD health script.

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"time"
-
 )
 
 // propagationXRs is the number of objects that each subject reconciles.
