@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -118,7 +120,12 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 		t.Errorf("got the changes %q, want the XRD's claims and XRs", removed)
 	}
 
-	c.kubectl("create", "clusterrole", "reader", "--verb=get,list,watch", "--resource=*.*")
+	framework.Must(t, c.installation.Admin.Create(t.Context(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "reader"}, Rules: []rbacv1.PolicyRule{
+		{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"list", "watch"}},
+		// Before Kubernetes 1.35, get on all core resources would allow port forwarding.
+		{APIGroups: []string{""}, Resources: []string{"configmaps", "secrets", "persistentvolumeclaims"}, Verbs: []string{"get"}},
+		{APIGroups: []string{"shop.example.org", "apiextensions.k8s.io"}, Resources: []string{"*"}, Verbs: []string{"get"}},
+	}}))
 	c.kubectl("create", "clusterrolebinding", "reader", "--clusterrole=reader", "--user=reader")
 	r.expect("diff -f - --as=guest", cli.ExitFailure, "you lack these permissions", "\n  list deployments.apps cluster-wide")
 	r.expect("diff -f - --as=reader", cli.ExitFailure, "you lack these permissions", "\n  create secrets in namespace shop")
