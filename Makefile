@@ -253,7 +253,7 @@ test-gitops: require-image build-plugin ## Run examples/gitops under real Argo C
 
 # TestSoakStorm needs throughput, so it runs without the race detector.
 .PHONY: test-soak
-test-soak: controlplane ## Run the long tests of event storms, crashes, outages and leaks.
+test-soak: controlplane ## Run the long tests of event storms, outages and leaks.
 	SOAK=true CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci,slow -p 1 -timeout 0 -v -run Soak -skip TestSoakStorm ./test/e2e/... ./test/integration/engine
 	SOAK=true $(GO_TEST) -count 1 -tags integration,ci,slow -timeout 0 -v -run TestSoakStorm ./test/e2e/composite
 
