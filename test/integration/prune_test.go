@@ -41,6 +41,10 @@ func TestPruneOrphanKeepsBucketSecretAndVolume(t *testing.T) {
 	secretUID, volumeUID := env.WaitUID(secret), env.WaitUID(volume)
 	env.omitAll(app, 2)
 
+	// A prune whose filter excludes the XR must not confirm its hold.
+	env.run("prune app/shop --yes --composition=other", 0, "No resources")
+	env.run("prune --yes -l stage=other", 0, "No resources")
+
 	env.run("prune app/shop --orphan --yes", 0, `Orphans 1 PersistentVolumeClaim (resource "disk")`, "destroys 0, orphans 2")
 	env.Delete(app)
 	env.expectKept(0)
