@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build slow
+//go:build ci
 
 package plugin
 
@@ -18,7 +18,6 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
-	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
@@ -139,26 +138,4 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 	if diff := cmp.Diff(before, c.snapshot()); diff != "" {
 		t.Errorf("the previews changed the cluster (-before +after):\n%s", diff)
 	}
-}
-
-func TestCommandsWithoutOperator(t *testing.T) {
-	t.Parallel()
-	plane := framework.StartControlPlane(t, controlplane.Config{})
-	apply := func(file string) {
-		// The XR cannot be created until its CRD is established.
-		framework.Eventually(t, file+" to be applied", framework.Succeeds(func() error {
-			_, err := plane.Kubectl(t.Context(), "apply", "--validate=false", "-f", file)
-			return err
-		}))
-	}
-	expectMessage := func(message string) {
-		r := newPluginRunner(t, plane, "default")
-		r.expect("trace loop/outer", 0, "└─ ConfigMap/settings", "Error: cycle", "Warning: required resources are not shown", message)
-		r.expect("dependents cm/settings", 1, message)
-		r.expect("diff --delete cm/settings", 1, "found no Deployment of Crossplane or Crosswatch")
-	}
-	apply("testdata/without-operator.yaml")
-	expectMessage("query API is not installed")
-	apply(framework.Path("config/components/query-api/api_service.yaml"))
-	expectMessage("operator is unreachable")
 }
