@@ -10,6 +10,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +23,10 @@ import (
 )
 
 var update = flag.Bool("update", false, "update the golden files in testdata")
+
+// rejectedValue matches the value in an error that the API server itself words. For a CEL rule,
+// Kubernetes 1.34 prints the value's type, and 1.37 the value or nothing.
+var rejectedValue = regexp.MustCompile(`^(The \w+ "\S+" is invalid: \S+: Invalid value: )"[^"]*": `)
 
 // Each manifest in testdata is applied as a dry run, and kubectl's output is compared with the .txt
 // file of the same name. --validate=false saves kubectl from parsing OpenAPI documents, and
@@ -40,7 +45,7 @@ func TestValidationMessages(t *testing.T) {
 		t.Run(strings.TrimSuffix(strings.TrimPrefix(manifest, "testdata/"), ".yaml"), func(t *testing.T) {
 			expectGolden(t, strings.TrimSuffix(manifest, ".yaml")+".txt", func() string {
 				output, _ := cluster.Plane.KubectlCombinedOutput(t.Context(), "apply", "--server-side", "--dry-run=server", "--validate=false", "-f", manifest)
-				return output
+				return rejectedValue.ReplaceAllString(output, "$1")
 			})
 		})
 	}
