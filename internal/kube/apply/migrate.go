@@ -53,14 +53,13 @@ func (a *Applier) editEntries(ctx context.Context, in Request, edit edit) (*unst
 		if stored = live; err != nil || reflect.DeepEqual(entries, live.GetManagedFields()) {
 			return err
 		}
-		stored, err = a.writeEntries(ctx, in, live, entries)
-		if err != nil || !reflect.DeepEqual(stored.GetManagedFields(), live.GetManagedFields()) || !namesAnotherVersion(live) {
+		entries, err = a.withoutRemovedVersions(ctx, in, live, entries)
+		if err != nil {
 			return err
 		}
-		// The API server silently keeps the old entries if a new one names a removed version.
-		if entries, err = inVersion(entries, live.GetAPIVersion()); err == nil {
-			stored, err = a.writeEntries(ctx, in, stored, entries)
-		}
+		write := history.StartWrite(ctx, "patch", live, "")
+		stored, err = a.writeEntries(ctx, in, live, entries)
+		write.End(queryv1alpha1.WriteUpdate, err)
 		return err
 	})
 	if apierror.IsObjectNotFound(err) {
@@ -71,6 +70,7 @@ func (a *Applier) editEntries(ctx context.Context, in Request, edit edit) (*unst
 
 // writeEntries fails with a conflict unless the object has the resource version of base.
 func (a *Applier) writeEntries(ctx context.Context, in Request, base *unstructured.Unstructured, entries []metav1.ManagedFieldsEntry,
+	dryRun ...string,
 ) (*unstructured.Unstructured, error) {
 	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
 		"uid": cmp.Or(in.Live, base).GetUID(), "resourceVersion": base.GetResourceVersion(), "managedFields": entries,
@@ -78,10 +78,7 @@ func (a *Applier) writeEntries(ctx context.Context, in Request, base *unstructur
 	if err != nil {
 		return nil, fmt.Errorf("cannot write managed fields: %w", err)
 	}
-	write := history.StartWrite(ctx, "patch", base, "")
-	stored, err := a.resource(in).Patch(ctx, base.GetName(), types.MergePatchType, patch, metav1.PatchOptions{FieldManager: in.FieldManager})
-	write.End(queryv1alpha1.WriteUpdate, err)
-	return stored, err
+	return a.resource(in).Patch(ctx, base.GetName(), types.MergePatchType, patch, metav1.PatchOptions{FieldManager: in.FieldManager, DryRun: dryRun})
 }
 
 func hasPredecessor(live *unstructured.Unstructured, in Request) bool {

@@ -6,13 +6,12 @@ package apply
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // removedVersion is part of the error with which the API server rejects every apply to a custom
@@ -52,6 +51,23 @@ func inVersion(entries []metav1.ManagedFieldsEntry, version string) ([]metav1.Ma
 	return mergeDuplicates(entries)
 }
 
-func namesAnotherVersion(live *unstructured.Unstructured) bool {
-	return slices.ContainsFunc(xr.ManagedFields(live), func(e xr.ManagedFieldsEntry) bool { return e.APIVersion != live.GetAPIVersion() })
+// withoutRemovedVersions moves the entries to the object's version if one of them names a removed
+// version. The API server reports no error for such a write: Kubernetes 1.37 keeps the old entries,
+// and 1.34 erases all entries. A dry run therefore comes first.
+func (a *Applier) withoutRemovedVersions(ctx context.Context, in Request, live *unstructured.Unstructured, entries []metav1.ManagedFieldsEntry,
+) ([]metav1.ManagedFieldsEntry, error) {
+	namesAnotherVersion := func(e metav1.ManagedFieldsEntry) bool { return e.APIVersion != live.GetAPIVersion() }
+	if !slices.ContainsFunc(entries, namesAnotherVersion) {
+		return entries, nil
+	}
+	result, err := a.writeEntries(ctx, in, live, entries, metav1.DryRunAll)
+	if err != nil {
+		return nil, err
+	}
+	erased := len(result.GetManagedFields()) == 0
+	ignored := reflect.DeepEqual(result.GetManagedFields(), live.GetManagedFields())
+	if erased || ignored {
+		return inVersion(entries, live.GetAPIVersion())
+	}
+	return entries, nil
 }
