@@ -171,6 +171,7 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 # See docs/development/testing.md. RUN=regexp selects tests, and TESTFLAGS are passed to go test.
 # The linter runs vet. Tests on a control plane often wait, so JOBS packages run at once. They read
 # manifests through kubectl, which Go's test cache does not notice, so they need -count 1.
+# All of test/integration fills two cores, and its requests time out beside the end-to-end tests.
 JOBS   ?= 4
 GO_TEST = KUBEBUILDER_ASSETS=$(ASSETS) go test -vet=off -timeout 40m -p $(JOBS)
 ARGS    = $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
@@ -184,14 +185,15 @@ test: controlplane ## Run the unit tests, the simulated scenarios and the main i
 
 .PHONY: test-ci
 test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to make test and make test-race.
-	$(GO_TEST) -count 1 -tags integration,ci ./test/integration ./test/e2e/... ./test/sim/safety ./test/sim/differential $(ARGS)
+	$(GO_TEST) -count 1 -tags integration,ci ./test/integration $(ARGS)
+	$(GO_TEST) -count 1 -tags integration,ci ./test/e2e/... ./test/sim/safety $(ARGS)
 	$(GO_TEST) -count 1 -run TestCrashAtEveryWrite ./test/sim/scenarios $(ARGS)
 	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestAPIServer' ./test/sim/safety ./test/sim/scenarios $(ARGS)
 
 .PHONY: test-all
-test-all: build controlplane test-modules ## Run all tests that need no outside program.
+test-all: build controlplane test-modules test-integration ## Run all tests that need no outside program.
 	$(GO_TEST) -tags integration,ci,slow $(UNIT) $(ARGS)
-	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/... $(ARGS)
+	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/e2e/... ./test/sim/... ./test/framework/... ./test/bench/... $(ARGS)
 	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestAPIServer|Missed|TestOperatorMatches' ./test/sim/... $(ARGS)
 
 .PHONY: test-race
