@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -107,7 +106,7 @@ func (w *progressWatch) failed(reason string) {
 
 func TestKstatusFollowsXRD(t *testing.T) {
 	env := framework.Parallel(t)
-	xrd := installation.Definition(pkgtest.Group(env), "XQueue", v1.ScopeLegacyCluster, framework.OpenSchema)
+	xrd := installation.Definition(pkgtest.Group(env), "XQueue", v1.ScopeLegacyCluster, storeSchema)
 	w := watchProgress(env, xrd)
 	env.Create(xrd)
 	w.current("Established")
@@ -115,21 +114,24 @@ func TestKstatusFollowsXRD(t *testing.T) {
 	env.MergePatch(xrd, `{"spec":{"metadata":{"labels":{"edited":"yes"}}}}`)
 	w.current("Established")
 
-	// The admission webhook rejects other bad edits, but only warns about a CRD of Crossplane's XRD.
-	taken := registry.CRD(xrd.Spec.Group, "Taken")
-	taken.OwnerReferences = []metav1.OwnerReference{{
-		APIVersion: "other.example.org/v1", Kind: v1.KindCompositeResourceDefinition, Name: xrd.Name, UID: "other", Controller: new(true),
-	}}
-	env.Create(taken)
-	offer := func(names *extv1.CustomResourceDefinitionNames) {
-		framework.Update(env, xrd, func(d *v1.CompositeResourceDefinition) { d.Spec.ClaimNames = names })
+	// The admission webhook rejects other bad edits, but only warns about one that erases a value.
+	xr := env.Object(xrd.GetCompositeGroupVersionKind(), "orders")
+	xr.SetNamespace("")
+	xr.Object["spec"] = map[string]any{"databases": []any{"orders"}}
+	env.Create(xr)
+	setSchema := func(schema string) {
+		framework.Update(env, xrd, func(d *v1.CompositeResourceDefinition) {
+			d.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = []byte(schema)
+		})
 	}
-	offer(&extv1.CustomResourceDefinitionNames{Kind: "Taken", Plural: "takens"})
-	w.failed("NotControlled")
+	setSchema(strings.ReplaceAll(storeSchema, "databases", "database"))
+	w.failed("ChangeRefused")
 
-	offer(nil)
+	setSchema(storeSchema)
 	w.current("Established")
-	offer(&extv1.CustomResourceDefinitionNames{Kind: "Queue", Plural: "queues"})
+	framework.Update(env, xrd, func(d *v1.CompositeResourceDefinition) {
+		d.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "Queue", Plural: "queues"}
+	})
 	w.current("Established", "Offered")
 }
 
