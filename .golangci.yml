@@ -298,7 +298,7 @@ linters:
     rules:
       - path: _test\.go$|^test/
         linters: [cyclop, errchkjson, funlen, gocognit, noctx, prealloc, unparam]
-      - path: ^test/integration/ # The linter does not see that framework.Parallel calls t.Parallel.
+      - path: ^test/(integration|sim)/ # The linter does not see that the framework calls t.Parallel.
         linters: [tparallel]
       - path-except: ^internal/composer/(plan|model|guard|deletion|render)/
         linters: [forbidigo]

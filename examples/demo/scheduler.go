@@ -184,7 +184,7 @@ func (d *demo) expectAllScheduled() action {
 	)
 	return sequence(
 		d.expectReplicas("chat-0=east", "chat-1=west", "embed-0=west", "embed-1=east"),
-		d.expect("modeldeployments", health, counts{"True True True": 2}),
+		d.expect("modeldeployments", health, counts{"True True True": 2}), //nolint:dupword // Three columns.
 		d.expect("dependencywatchstatuses", tracking, counts{"cluster 2 True": 1, schedulerXRD + " 2 True": 1}),
 	)
 }

@@ -193,8 +193,11 @@ func (b *baseline) work(ctx context.Context) {
 
 func (b *baseline) reconcile(ctx context.Context, name cache.ObjectName) error {
 	found, err := b.objects.ByNamespace(name.Namespace).Get(name.Name)
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
 	if err != nil {
-		return nil // the object was deleted
+		return err
 	}
 	xr := found.(*unstructured.Unstructured)
 	req, err := b.request(xr)

@@ -14,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
-	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
 )
@@ -95,7 +94,7 @@ func (i *Installation) issueCertificates(ctx context.Context) error {
 		return err
 	}
 	// The operator caches only labeled Secrets. It keeps a valid certificate, and trusts its CA.
-	labels := map[string]string{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy}
+	labels := map[string]string{"app.kubernetes.io/managed-by": "crosswatch"}
 	return i.Admin.Create(ctx, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: ClientSecret, Labels: labels},
 		Type:       corev1.SecretTypeTLS,

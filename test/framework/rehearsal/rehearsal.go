@@ -17,7 +17,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/preview" //nolint:depguard // Only the types of the plugin's JSON output.
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 )
 
