@@ -120,6 +120,25 @@ func TestMisspelledXRDPropertyErasesNothing(t *testing.T) {
 	a.expectGeneration(2, a.crd(), claimCRD)
 }
 
+func TestXRDMayDropAFieldThatHasOnlyItsDefault(t *testing.T) {
+	a := newGuardedAPI(t, v1.ScopeLegacyCluster)
+	withDefault := []string{`"boolean"`, `"boolean","default":true`}
+	a.editSchema(withDefault...)
+	a.install()
+	intact := a.createStore()
+
+	a.updateSchema("unused", "added")
+	a.waitAccepted()
+	a.Eventually("the field to disappear", func() (bool, string) {
+		value := a.Field(a.instance, "spec", "unused")
+		return value == nil, fmt.Sprint(value)
+	})
+	a.expectReconciled("dropped", intact)
+
+	a.updateSchema(withDefault...)
+	a.Eventually("the revert to restore the value", a.HasField(a.instance, true, "spec", "unused"))
+}
+
 func TestErasureAnnotationAllowsOnlyItsPaths(t *testing.T) {
 	a := newGuardedAPI(t, v1.ScopeNamespaced)
 	a.install()

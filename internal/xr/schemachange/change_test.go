@@ -22,9 +22,10 @@ import (
 )
 
 const (
-	onlyA = `{properties: {a: {}}}`
-	both  = `{properties: {a: {}, b: {}}}`
-	open  = `{x-kubernetes-preserve-unknown-fields: true}`
+	onlyA     = `{properties: {a: {}}}`
+	both      = `{properties: {a: {}, b: {}}}`
+	defaulted = `{properties: {a: {}, b: {default: 2}}}`
+	open      = `{x-kubernetes-preserve-unknown-fields: true}`
 )
 
 func must(t *testing.T, err error) {
@@ -63,6 +64,15 @@ func TestErased(t *testing.T) {
 		"changed default":           {from: onlyA, to: `{properties: {a: {default: 1}}}`, unread: true},
 		"unused field":              {from: both, to: onlyA, spec: `{a: 1, b: null}`},
 		"used field":                {from: both, to: onlyA, spec: `{b: false}`, want: "spec.b"},
+		"default":                   {from: defaulted, to: onlyA},
+		"other than the default":    {from: defaulted, to: onlyA, spec: `{b: 3}`, want: "spec.b"},
+		"defaults in a list":        {from: under("items", defaulted), to: under("items", onlyA), spec: `{x: [{b: 2}, {b: 2}]}`},
+		"one default in a list":     {from: under("items", defaulted), to: under("items", onlyA), spec: `{x: [{b: 2}, {b: 3}]}`, want: "spec.x[*].b"},
+		"default list":              {from: under("default", "[1, 2]"), to: onlyA, spec: `{x: [1, 2]}`},
+		"part of a default list":    {from: under("default", "[1, 2]"), to: onlyA, spec: `{x: [1]}`, want: "spec.x"},
+		"nested defaults":           {from: under("default: {}, properties", "{b: {default: 2}}"), to: onlyA, spec: `{x: {b: 2}}`},
+		"parent without a default":  {from: under("properties", "{b: {default: 2}}"), to: onlyA, spec: `{x: {b: 2}}`, want: "spec.x"},
+		"default of a map value":    {from: under("additionalProperties", "{default: 2}"), to: under("properties", "{a: {}}"), spec: `{x: {b: 2}}`, want: "spec.x[*]"},
 		"in a list":                 {from: under("items", both), to: under("items", onlyA), spec: `{x: [{b: 1}, {b: 2}]}`, want: "spec.x[*].b"},
 		"map key":                   {from: under("additionalProperties", "{}"), to: under("properties", "{a: {}}"), spec: `{x: {a: 1, b: 2}}`, want: "spec.x[*]"},
 		"undeclared field":          {from: open, to: onlyA, want: "spec.b"},

@@ -4,8 +4,10 @@
 package schemachange
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
@@ -124,6 +126,7 @@ type Erasures struct {
 }
 
 // Erased returns the values that the changes to the kinds of one XRD erase from the source's objects.
+// A value does not count if a revert would restore it as a default.
 func Erased(ctx context.Context, source Source, changes []Change) (e Erasures, _ error) {
 	var allowed, atRisk sets.Set[string]
 	for _, c := range changes {
@@ -139,7 +142,8 @@ func Erased(ctx context.Context, source Source, changes []Change) (e Erasures, _
 		}
 		allowed = v1.AllowedErasures(c.Kind.XRD)
 		return func(spec any, found sets.Set[string]) {
-			comparison{allowed, found}.add(fieldSpec, spec, t.to.pruned(spec), t.from.structural)
+			pruned := t.to.pruned(spec)
+			comparison{allowed, found}.add(fieldSpec, spec, pruned, t.from.served(pruned), t.from.structural)
 		}
 	})
 	for _, f := range findings {
@@ -158,7 +162,6 @@ func Erased(ctx context.Context, source Source, changes []Change) (e Erasures, _
 
 // Refusal returns a stable message with the refused paths and the remedies, or "" if there are none.
 func (e Erasures) Refusal() string {
-	// Removing the values is no general remedy, because the API server restores a default.
 	const remedies = "to keep the values, revert any Composition that changed with the XRD, and then the XRD; " +
 		"to erase them, add the paths to the XRD's annotation " + v1.AnnotationAllowErasure
 	switch {
@@ -201,11 +204,12 @@ func join(parts []string) string {
 // and map keys, which differ between objects.
 type comparison struct{ allowed, erased sets.Set[string] }
 
-// add compares a value with its pruned copy. s is the value's present schema, or nil.
-func (c comparison) add(path string, value, pruned any, s *structuralschema.Structural) {
+// add compares a value with its pruned copy, and with the value that a revert of the schema would
+// serve. s is the value's present schema, or nil.
+func (c comparison) add(path string, value, pruned, reverted any, s *structuralschema.Structural) {
 	s = cmp.Or(s, &structuralschema.Structural{})
 	if pruned == nil {
-		if value != nil {
+		if value != nil && !sameJSON(value, reverted) {
 			c.erased.Insert(path)
 		}
 		return
@@ -213,13 +217,21 @@ func (c comparison) add(path string, value, pruned any, s *structuralschema.Stru
 	switch value := value.(type) {
 	case []any:
 		for i, item := range value {
-			c.add(path+anyElement, item, pruned.([]any)[i], s.Items)
+			c.add(path+anyElement, item, pruned.([]any)[i], reverted.([]any)[i], s.Items)
 		}
 	case map[string]any:
 		for name, field := range value {
-			c.add(c.fieldPath(path, name, s), field, pruned.(map[string]any)[name], cmp.Or(property(s, name), mapValues(s)))
+			c.add(c.fieldPath(path, name, s), field, pruned.(map[string]any)[name], reverted.(map[string]any)[name],
+				cmp.Or(property(s, name), mapValues(s)))
 		}
 	}
+}
+
+// sameJSON compares encodings, because the default 1.0 is served as the integer 1.
+func sameJSON(a, b any) bool {
+	encodedA, errA := json.Marshal(a)
+	encodedB, errB := json.Marshal(b)
+	return errA == nil && errB == nil && bytes.Equal(encodedA, encodedB)
 }
 
 // fieldPath lets the annotation name all undeclared fields of an object at once. Otherwise a tenant
