@@ -74,6 +74,9 @@ func (c *command) retire(ctx context.Context, args []string) error {
 	if err := r.tree.printKept(c.Out); err != nil {
 		return err
 	}
+	if len(r.tree.with(roleOther)) > 0 {
+		fmt.Fprintln(c.ErrOut, "To keep generated passwords, a new XR must use the same names for the detached objects.")
+	}
 	if err := r.repeat(ctx, r.awaitDeletion); err != nil {
 		return fmt.Errorf("the deletion of %s continues, and keeps its data: %w", root, err)
 	}

@@ -193,8 +193,9 @@ func (o *observer) observeIfVerified(ctx context.Context, found *render.Observat
 	return o.rediscover(ctx, ref, found.Name)
 }
 
-// observeDesired observes an unreferenced object that has the resource's desired name and is marked
-// as the XR's, as after a restore. Any other object with that name is adoptable.
+// observeDesired observes an unreferenced object that has the resource's desired name and that an XR
+// has composed, as after a restore or a rename of the XR. The pipeline must receive it before the
+// adoption, or it would generate its passwords again. Any other object with that name is adoptable.
 func (o *observer) observeDesired(ctx context.Context, res *render.Resource) error {
 	if res.Err != nil {
 		return o.checkUnwatched(res)
@@ -211,7 +212,7 @@ func (o *observer) observeDesired(ctx context.Context, res *render.Resource) err
 		return err
 	}
 	o.Adoptable[render.IdentityOf(res.Ref)] = object
-	if object.GetLabels()[v1.LabelComposite] != o.XR.CompositeLabel() || object.GetAnnotations()[v1.AnnotationCompositionResourceName] == "" {
+	if object.GetAnnotations()[v1.AnnotationCompositionResourceName] == "" {
 		return nil
 	}
 	return o.rediscover(ctx, res.Ref, res.Name)

@@ -138,6 +138,30 @@ func TestRestoreWithoutApprovalLosesNothing(t *testing.T) {
 	}
 }
 
+func TestApprovedAdoptionKeepsThePasswordOfARenamedXR(t *testing.T) {
+	t.Parallel()
+	for name, resourceName := range map[string]string{"SameResourceName": "vault", "OtherResourceName": "former"} {
+		t.Run(name, func(t *testing.T) {
+			framework.Scenario(t, func(t *testing.T) {
+				env := framework.Parallel(t)
+				vault := scenario.OrphanedVault(env, "password", "former-xr")
+				env.MergePatch(vault, `{"metadata":{"annotations":{%q:%q,%q:"former-uid"}}}`,
+					v1.AnnotationCompositionResourceName, resourceName, v1.AnnotationDetached)
+				app := vaultApp(env)
+				env.Must(unstructured.SetNestedField(app.Object, vault.GetName(), "spec", "vault", "name"))
+				env.Create(app)
+				env.WaitSyncError(app, v1.AnnotationApproveRestore)
+
+				revoke := env.ApproveRestore(framework.RestorableKind)
+				env.WaitReady(app)
+				revoke()
+				env.Reconcile(app)
+				scenario.ExpectAdoptedVault(env, vault, app)
+			})
+		})
+	}
+}
+
 func TestTakeoverAndInterruptedCreationNeedNoApproval(t *testing.T) {
 	start := func(env *framework.Env, prepare func(app *unstructured.Unstructured)) *unstructured.Unstructured {
 		app := vaultApp(env)
