@@ -12,6 +12,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/rest"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -35,6 +36,10 @@ func (s *scope) writeStatus(ctx context.Context, synced commonv1.Condition) erro
 		return nil
 	}
 	stored, err := writeChanges(ctx, s.claims, s.claim, changes{"/status": status}, "status")
+	if apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsForbidden(err) {
+		// No condition can report this error.
+		s.event(corev1.EventTypeWarning, commonv1.ReasonReconcileError, "Cannot write the status: "+err.Error())
+	}
 	if err != nil {
 		return fmt.Errorf("cannot write the status: %w", err)
 	}

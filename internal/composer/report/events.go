@@ -6,10 +6,13 @@ package report
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"hash/fnv"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -20,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
@@ -102,6 +106,35 @@ func (w *writer) recordEvents(o Outcome, d draft) {
 	if o.IsReported() && !isQuiet {
 		w.recordConditionEvents(d)
 	}
+}
+
+// recordRejection records an event if the API server has rejected the status, which therefore cannot
+// report that. Each retry repeats the event, so that it does not expire. The recorder merges them.
+func (w *writer) recordRejection(err error) {
+	if !cluster.IsRejected(err) && !apierrors.IsForbidden(err) {
+		return
+	}
+	note := "Cannot write the status"
+	if waiting := w.unstoredDeletions(); len(waiting) > 0 {
+		note += ", which blocks the deletion of " + joinNames(waiting)
+	}
+	note += ": " + errors.Join(err, w.Failure).Error()
+	w.event(&w.client.XR, corev1.EventTypeWarning, commonv1.ReasonReconcileError, note)
+}
+
+// unstoredDeletions names the undesired objects that the status must list before they are deleted.
+func (w *writer) unstoredDeletions() (names []string) {
+	if w.Plan.Deletions == nil {
+		return nil
+	}
+	stored := w.client.XR.Latest.Records().Deletions
+	for _, v := range w.Plan.Deletions.Verdicts {
+		id := v.Resources[0].ObjectID
+		if !slices.ContainsFunc(stored, func(d xr.Deletion) bool { return d.UID == id.UID }) {
+			names = append(names, id.String())
+		}
+	}
+	return names
 }
 
 func hashOf(r pipeline.Result) uint64 {

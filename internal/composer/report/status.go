@@ -111,6 +111,7 @@ func (r *Reporter) Status(ctx context.Context, c *cluster.Client, in Input, m *M
 	}
 	o := w.outcome(err)
 	w.recordEvents(o, d)
+	w.recordRejection(err)
 	o.Wake = w.wake(d)
 	return o
 }
@@ -152,6 +153,7 @@ func (r *Reporter) Paused(ctx context.Context, c *cluster.Client, in Input, m *M
 	healthy, progress := health.Paused(previous, generation)
 	d := w.finish(ctx, draft{fields: fields, conditions: replaceConditions(previous, synced, in.Responsive)}, healthy, progress)
 	if err := w.store(ctx, d, true); err != nil {
+		w.recordRejection(err)
 		return Conclude(ResultPaused, fmt.Errorf("cannot set the Synced condition to ReconcilePaused: %w", err))
 	}
 	w.recordConditionEvents(d)
@@ -169,6 +171,7 @@ func (r *Reporter) Terminating(ctx context.Context, c *cluster.Client, in Input)
 	healthy := health.Terminating().Condition().WithObservedGeneration(generation)
 	d := w.finish(ctx, draft{fields: fields, conditions: conditions}, healthy, health.Progress(healthy, ""))
 	if err := w.store(ctx, d, true); err != nil && !apierrors.IsNotFound(err) {
+		w.recordRejection(err)
 		return Conclude(ResultDeleting, fmt.Errorf("cannot set the Ready condition to Deleting: %w", err))
 	}
 	return Outcome{Result: ResultDeleting}
