@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -27,7 +28,11 @@ func (w *writer) store(ctx context.Context, d draft, atLeastConditions bool) err
 	if w.changed = w.changed || changed; err != nil && !(atLeastConditions && cluster.IsRejected(err)) {
 		return w.Desired.Pipeline.Secrets.Error(err) // The API server quotes the values that it rejects.
 	}
-	return w.patchConditions(ctx, d.fields)
+	err = w.patchConditions(ctx, d.fields)
+	if apierrors.IsInvalid(err) && w.convertStoredFields(ctx) {
+		return w.patchConditions(ctx, d.fields)
+	}
+	return err
 }
 
 // patchConditions makes the operator's conditions, holds and records equal those in status. It normally
