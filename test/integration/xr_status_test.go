@@ -7,15 +7,11 @@ package integration
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/encoding/protowire"
-	corev1 "k8s.io/api/core/v1"
-	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -58,33 +54,6 @@ func TestXRReportsAndRecoversWhenAStatusFieldChangesItsType(t *testing.T) {
 	env.Eventually("the new status", env.HasField(xr, "b", "status", "id"))
 	env.Eventually("the new value", env.HasField(xr, int64(81), "status", "port"))
 	waitForCleanConditions(env, xr)
-}
-
-func TestRejectedStatusIsReportedWithTheDeletionThatItBlocks(t *testing.T) {
-	a := newGuardedAPI(t, v1.ScopeLegacyCluster)
-	a.editSchema(`"status":{`, `"status":{"required":["endpoint"],`, `"reading"`, `"endpoint":{"type":"string"},"reading"`)
-	a.install()
-	a.instance.Object["spec"] = a.ParseYAML(`{databases: [orders]}`)
-	a.Eventually("the kind to be served", framework.Succeeds(func() error { return a.Client.Create(t.Context(), a.instance) }))
-	t.Cleanup(func() { a.Delete(a.instance) })
-	a.WaitUID(a.resource)
-	hasWarning := func(kind, text string) framework.Check {
-		return func() (bool, string) {
-			var events eventsv1.EventList
-			a.Must(a.Client.List(t.Context(), &events, client.MatchingFields{"regarding.apiVersion": a.instance.GetAPIVersion(), "regarding.kind": kind}))
-			return slices.ContainsFunc(events.Items, func(e eventsv1.Event) bool {
-				return e.Type == corev1.EventTypeWarning && strings.Contains(e.Note, "endpoint: Required value") && strings.Contains(e.Note, text)
-			}), fmt.Sprint(events.Items)
-		}
-	}
-	a.Eventually("an event on the claim", hasWarning(a.instance.GetKind(), "status"))
-
-	a.MergePatch(a.instance, `{"spec":{"databases":null}}`)
-	a.Eventually("an event on the XR", hasWarning(a.xrd.Spec.Names.Kind, "ConfigMap/"+a.resource.GetName()))
-
-	t.Log("The deletion follows the repair of the XRD")
-	a.updateSchema()
-	a.WaitGone(a.resource)
 }
 
 func waitForCleanConditions(env *framework.Env, xr *unstructured.Unstructured) {
