@@ -90,6 +90,6 @@ func isTransient(err error) bool {
 
 func without(deletions, others []rollout.Deletion) []rollout.Deletion {
 	return slices.DeleteFunc(slices.Clone(deletions), func(d rollout.Deletion) bool {
-		return slices.ContainsFunc(others, func(other rollout.Deletion) bool { return other.UID == d.UID })
+		return slices.ContainsFunc(others, func(other rollout.Deletion) bool { return other.UID == d.UID && other.LostKeys == d.LostKeys })
 	})
 }

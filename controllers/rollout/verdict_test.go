@@ -34,6 +34,8 @@ func TestAssessBlamesTheRevisionOnlyForItsOwnEffects(t *testing.T) {
 		"change":           {effects: effects{"new": {{Changed: true}}}, want: rollout.Changes},
 		"deletion":         {effects: effects{"new": {deletes("a", "b")}, "own": {deletes("a")}}, want: rollout.Deletes, message: "b"},
 		"pending deletion": {effects: effects{"new": {deletes("a")}, "own": {deletes("a")}}, want: rollout.Unchanged},
+		"further lost key": {effects: effects{"new": {losesKeys("a", "b")}, "own": {losesKeys("a")}}, want: rollout.Deletes, message: "chart"},
+		"key lost anyway":  {effects: effects{"new": {losesKeys("a")}, "own": {losesKeys("a")}}, want: rollout.Changes},
 		"failure":          {effects: effects{"new": {fatal}}, want: rollout.Fails, message: "fatal"},
 		"single failure":   {effects: effects{"new": {fatal, {}}}, want: rollout.Unknown},
 		"failing return":   {job: job{revision: "stable"}, effects: effects{"stable": {fatal}}, want: rollout.Fails},
@@ -67,6 +69,10 @@ func deletes(names ...string) (e preview.Effect) {
 		e.Deleted = append(e.Deleted, rollout.Deletion{UID: types.UID(name), ResourceName: name})
 	}
 	return e
+}
+
+func losesKeys(keys ...string) preview.Effect {
+	return preview.Effect{Changed: true, Deleted: []rollout.Deletion{rollout.DeletionOfKeys("uid", "chart", "Release", keys)}}
 }
 
 func namesOf(p rollout.Preview) string {

@@ -37,7 +37,7 @@ func (s *Service) Diff(ctx context.Context, request *Request, progress Progress)
 		return Result{}, err
 	}
 	current.addDenials(ctx, proposals)
-	out := current.describeProposals(proposals)
+	out := current.describeProposals(ctx, proposals)
 	out.XRs = current.previewAll(ctx, trees, progress)
 	return out, ctx.Err()
 }
@@ -67,7 +67,7 @@ func (s *session) mayBeRequired() bool {
 	return false
 }
 
-func (s *session) describeProposals(proposals []*proposal) Result {
+func (s *session) describeProposals(ctx context.Context, proposals []*proposal) Result {
 	secrets := &s.baseline.secrets
 	for _, p := range proposals {
 		addSecrets(secrets, p.before, p.after)
@@ -79,6 +79,7 @@ func (s *session) describeProposals(proposals []*proposal) Result {
 			view = withoutStatus
 		}
 		if described, differs := describe(p.change, view, secrets); differs {
+			described.LostKeys = s.lostKeys(ctx, p.change, nil, secrets)
 			out.Proposed = append(out.Proposed, described)
 		}
 		out.Warnings = append(out.Warnings, p.warnings...)

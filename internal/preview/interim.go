@@ -12,7 +12,7 @@ import (
 const interimWarning = "the other proposed objects take effect before the rollout, and do not suit the present revision: " +
 	"add to shared inputs first, and remove from them after the rollout"
 
-// addInterim adds the deletions and failures of a tree before any rollout has moved its XRs. A
+// addInterim adds the losses and failures of a tree before any rollout has moved its XRs. A
 // RolloutPolicy delays only its Composition, so the present revision runs with the rest of the proposal.
 func (w *walk) addInterim(ctx context.Context, t tree) {
 	immediate := maps.Clone(w.compositions)
@@ -32,20 +32,23 @@ func (w *walk) addInterim(ctx context.Context, t tree) {
 	}
 }
 
-// mergeInterim keeps one deletion for each object: the first that no hold would stop.
+// mergeInterim keeps one deletion for each object: the first that no hold would stop. It adds each
+// update that loses keys.
 func (r *xrResult) mergeInterim(interim *xrResult) {
 	var differs bool
 	for _, c := range slices.Backward(interim.Changes) {
-		if c.Type != ChangeRemoved {
+		if c.Type != ChangeRemoved && len(c.LostKeys) == 0 {
 			continue
 		}
 		c.BeforeRollout = true
-		i := slices.IndexFunc(r.Changes, func(final ResourceChange) bool {
-			return final.Type == c.Type && final.ObjectReference == c.ObjectReference
-		})
-		if i < 0 {
-			r.Changes, differs = slices.Insert(r.Changes, 0, c), true
-		} else if len(c.Holds) == 0 {
+		i := slices.IndexFunc(r.Changes, c.isSameLoss)
+		switch {
+		case i < 0:
+			r.Changes = slices.Insert(r.Changes, 0, c)
+			differs = true
+		case c.Type == ChangeModified:
+			r.Changes[i].BeforeRollout = true
+		case len(c.Holds) == 0:
 			r.Changes[i] = c
 		}
 	}
@@ -57,4 +60,8 @@ func (r *xrResult) mergeInterim(interim *xrResult) {
 	if differs {
 		r.Warnings = append(r.Warnings, interimWarning)
 	}
+}
+
+func (c ResourceChange) isSameLoss(other ResourceChange) bool {
+	return c.Type == other.Type && c.ObjectReference == other.ObjectReference && slices.Equal(c.LostKeys, other.LostKeys)
 }

@@ -170,7 +170,7 @@ func (w *walk) propagate(ctx context.Context) {
 		box, err := w.newSandbox(ctx, key)
 		if err == nil && box.Object != nil {
 			err = recovering(ctx, func() error { return w.takeover.Propagate(ctx, box) })
-			w.commit(box, r)
+			w.commit(ctx, box, r)
 		}
 		if err != nil {
 			r.Error = w.secrets.Text(err.Error())

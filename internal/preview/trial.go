@@ -38,7 +38,8 @@ func (t Trial) Close() { t.session.view.Close() }
 type Effect struct {
 	// Changed is true if any object would be created or changed, including the XR's status and readiness.
 	Changed bool
-	// Deleted lists the objects that would be undesired, whether or not they would be held.
+	// Deleted lists the objects that would be undesired, whether or not they would be held, and those
+	// that would lose keys.
 	Deleted []rollout.Deletion
 	// Err is the first failure. It is redacted.
 	Err error
@@ -72,6 +73,7 @@ func (c *Comparison) Run(ctx context.Context, revision string) (e Effect) {
 		for _, v := range deletion.Decide(w.results[i].facts).Verdicts {
 			e.Deleted = append(e.Deleted, rollout.DeletionsOf(v.Resources, v.NeedsConsent)...)
 		}
+		e.Deleted = append(e.Deleted, w.results[i].losingKeys...)
 	}
 	return e
 }

@@ -115,7 +115,10 @@ type ResourceChange struct {
 	// Denied is set for a requested deletion that admission would deny until a user confirms it. It names the
 	// data and the remedies. The other changes are those of the confirmed deletion.
 	Denied string
-	// BeforeRollout is true for a deletion that does not wait for the rollout of a proposed Composition:
+	// LostKeys lists the keys that a protected Release or Workspace would lose from its values or
+	// variables. See protect.LostKeys.
+	LostKeys []string
+	// BeforeRollout is true for a loss that does not wait for the rollout of a proposed Composition:
 	// the other proposed objects cause it while the XRs are on their present revisions.
 	BeforeRollout bool
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -39,8 +40,18 @@ type xrResult struct {
 	trial trialResult
 	// facts describes the resources that the XR would no longer desire.
 	facts deletion.Input
+	// losingKeys describes the changes with LostKeys to a rollout.
+	losingKeys []rollout.Deletion
 	// governed is Sandbox.governed.
 	governed string
+}
+
+// addChange adds a change to an object, which is nil if it is new.
+func (r *xrResult) addChange(c ResourceChange, obj *unstructured.Unstructured) {
+	r.Changes = append(r.Changes, c)
+	if len(c.LostKeys) > 0 {
+		r.losingKeys = append(r.losingKeys, rollout.DeletionOfKeys(obj.GetUID(), c.ResourceName, c.Kind, c.LostKeys))
+	}
 }
 
 // A walk previews one tree, depth first. It is not safe for concurrent use.
@@ -110,7 +121,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 		err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
 	}
 	w.baseline.dropUnrelated(ctx, box)
-	changed := w.commit(box, &r)
+	changed := w.commit(ctx, box, &r)
 	box.addRecreations(&r)
 	r.trial = newTrialResult(box, w.secrets.Error(err))
 	if err != nil {
@@ -216,7 +227,7 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 
 // commit adds the sandbox's writes to the result and the overlay. It returns the changed objects,
 // other than the sandbox's own.
-func (w *walk) commit(box *Sandbox, r *xrResult) (changed []objectKey) {
+func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed []objectKey) {
 	for _, c := range box.writes {
 		addSecrets(w.secrets, c.before, c.after)
 	}
@@ -240,7 +251,8 @@ func (w *walk) commit(box *Sandbox, r *xrResult) (changed []objectKey) {
 		if !differs {
 			continue
 		}
-		r.Changes = append(r.Changes, described)
+		described.LostKeys = w.lostKeys(ctx, c, box.Object, w.secrets)
+		r.addChange(described, c.before)
 		w.checkIndirectEffects(r, box.key, c)
 		if c.before == nil {
 			w.visited.Delete(key) // It may replace a deleted XR.

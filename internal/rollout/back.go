@@ -76,6 +76,9 @@ func (d *decision) mayRollBack(r *retreat, m *member, revision string) bool {
 		names := make([]string, len(preview.Deletions))
 		for i, deletion := range preview.Deletions {
 			names[i] = fmt.Sprintf("%s %q", deletion.Kind, deletion.ResourceName)
+			if deletion.LostKeys != "" {
+				names[i] = "values or variables from " + names[i]
+			}
 		}
 		r.stuck = append(r.stuck, m.failure(v1alpha1.ReasonWouldDelete, "the rollback would delete "+event.JoinNames(names, maxListed)))
 	case Unchanged, Changes:

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 
@@ -22,12 +23,24 @@ import (
 // maxDeletions limits status.deletions.
 const maxDeletions = 200
 
-// A Deletion is an object that an XR would delete.
+// maxLostKeys limits the lostKeys of one entry, in bytes.
+const maxLostKeys = 256
+
+// A Deletion is an object that an XR would delete, or from which it would delete keys.
 type Deletion struct {
 	UID                        types.UID
 	ResourceName, Kind, Effect string
 	// Protected is true if the object holds data, and NeedsPrune if no approval of a rollout deletes it.
 	Protected, NeedsPrune bool
+	// LostKeys describes the keys, and is empty if the whole object would be deleted.
+	LostKeys string
+}
+
+// DeletionOfKeys describes a protected Release or Workspace that would lose values or variables.
+func DeletionOfKeys(uid types.UID, resourceName, kind string, keys []string) Deletion {
+	return Deletion{
+		UID: uid, ResourceName: resourceName, Kind: kind, Effect: v1alpha1.EffectLosesKeys, Protected: true, LostKeys: strings.Join(keys, ", "),
+	}
 }
 
 // DeletionsOf describes an undesired resource and the composed resources below it.
@@ -59,6 +72,7 @@ func (t totals) add(deletion Deletion, state string, started bool, holder v1alph
 	row := cmp.Or(t.rows[key], key)
 	if row.Total++; row.Total == 1 {
 		row.Example, row.Tenant = holder, tenant
+		row.LostKeys = event.Truncate(deletion.LostKeys, maxLostKeys)
 	}
 	if started {
 		row.Started++
@@ -149,6 +163,9 @@ func describeDeletion(row v1alpha1.RolloutDeletion) string {
 	noun := "objects"
 	if row.Total == 1 {
 		noun = "object"
+	}
+	if row.Effect == v1alpha1.EffectLosesKeys {
+		return fmt.Sprintf("values or variables (%s) from %d %s of resource %q", row.LostKeys, row.Total, noun, row.ResourceName)
 	}
 	effect := map[xr.Effect]string{xr.EffectDestroys: " (destroying data)", xr.EffectOrphans: " (keeping data)"}[xr.Effect(row.Effect)]
 	if !row.Protected {

@@ -355,5 +355,5 @@ func TestRejectedStatusIsReportedWithTheDeletionThatItBlocks(t *testing.T) {
 
 	t.Log("The deletion follows the repair of the XRD")
 	a.updateSchema()
-	a.WaitGone(a.resource)
+	a.Eventually("the deletion", a.Gone(a.resource))
 }

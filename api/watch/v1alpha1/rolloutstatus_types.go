@@ -419,6 +419,10 @@ const (
 	DeletionApproved = "Approved"
 )
 
+// EffectLosesKeys is the effect of an update that removes keys from the values of a protected Helm
+// Release, or from the variables of a protected Workspace. It needs the same approval as a deletion.
+const EffectLosesKeys = "LosesKeys"
+
 // RolloutDeletion counts the similar resources that a rollout would delete.
 type RolloutDeletion struct {
 	// ResourceName is the resources' key in the desired state.
@@ -427,8 +431,12 @@ type RolloutDeletion struct {
 	// Kind of the resources.
 	Kind string `json:"kind,omitempty"`
 
-	// Effect is Destroys or Orphans, or Deletes for an object without data of its own.
+	// Effect is Destroys or Orphans, or Deletes for an object without data of its own. It is LosesKeys
+	// for a Release or Workspace that stays, but loses keys of its values or variables.
 	Effect string `json:"effect,omitempty"`
+
+	// LostKeys names the keys that the resource of the example XR would lose.
+	LostKeys string `json:"lostKeys,omitempty"`
 
 	// Protected is true for resources that store data.
 	Protected bool `json:"protected,omitempty"`

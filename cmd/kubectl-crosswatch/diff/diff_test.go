@@ -183,3 +183,22 @@ func TestDirectories(t *testing.T) {
 		}
 	}
 }
+
+func TestEachFormatShowsLostKeys(t *testing.T) {
+	const result = `{xrs: [{xr: {kind: App, name: web},
+  changes: [{type: modified, kind: Release, name: db, lostKeys: [a.b, c], before: {spec: 1}, after: {spec: 2}}]}]}`
+	const line = "~~~ Release/db, by App/web; loses the keys a.b, c"
+	for args, wanted := range map[string][]string{
+		"":                    {line, "1 would lose values"},
+		"--ignore-paths spec": {line},
+		"-o markdown":         {"Crosswatch: this change removes values", "#### Lost keys\n\n```text\n" + line},
+		"-o json":             {`"losingKeys": 1`, `"lostKeys": [`, `"a.b"`},
+	} {
+		stdout, _, _ := run(t, args, result, nil)
+		for _, want := range wanted {
+			if !strings.Contains(stdout, want) {
+				t.Errorf("the output of %q lacks %q:\n%s", args, want, stdout)
+			}
+		}
+	}
+}

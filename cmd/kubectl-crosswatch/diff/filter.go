@@ -45,7 +45,7 @@ func (f filter) selects(x queryv1alpha1.ObjectReference) bool {
 	return len(f.resources) == 0 || slices.Contains(f.resources, x.Name) || slices.Contains(f.resources, path.Join(x.Namespace, x.Name))
 }
 
-// changes removes the ignored fields, and the modifications that change nothing else.
+// changes removes the ignored fields, and the modifications that change nothing else and lose no key.
 func (f filter) changes(changes []preview.ResourceChange) []preview.ResourceChange {
 	if len(f.ignored) == 0 {
 		return changes
@@ -53,7 +53,7 @@ func (f filter) changes(changes []preview.ResourceChange) []preview.ResourceChan
 	var kept []preview.ResourceChange
 	for _, c := range changes {
 		c.Before, c.After = withoutPaths(c.Before, f.ignored), withoutPaths(c.After, f.ignored)
-		if c.Type != preview.ChangeModified || !reflect.DeepEqual(c.Before, c.After) {
+		if c.Type != preview.ChangeModified || len(c.LostKeys) > 0 || !reflect.DeepEqual(c.Before, c.After) {
 			kept = append(kept, c)
 		}
 	}

@@ -60,7 +60,7 @@ func (c change) fingerprint() string {
 	if c.Type != preview.ChangeModified {
 		before, after = withoutPaths(before, identityFields), withoutPaths(after, identityFields)
 	}
-	return string(appendDelta(fmt.Appendln(nil, c.Type, c.APIVersion, c.Kind), "", before, after))
+	return string(appendDelta(fmt.Appendln(nil, c.Type, c.APIVersion, c.Kind, c.LostKeys), "", before, after))
 }
 
 // appendDelta appends the path and both values of each field that differs.

@@ -61,6 +61,8 @@ func headline(r *report) string {
 		return "a deletion would be denied"
 	case r.Summary.Destroyed > 0:
 		return "this change destroys resources"
+	case r.Summary.LosingKeys > 0:
+		return "this change removes values or variables, which may destroy data"
 	case slices.ContainsFunc(r.Errors, func(e reportError) bool { return !e.CannotPreview }):
 		return "the preview failed"
 	case len(r.Errors) > 0:
@@ -90,6 +92,12 @@ func (p *Printer) printOverview(w io.Writer, r *report) {
 		}
 	}
 	section("Deletions", "diff", maxDeletions)
+	for _, c := range r.changes() {
+		if len(c.LostKeys) > 0 {
+			p.printHeading(&text, []change{c})
+		}
+	}
+	section("Lost keys", "text", maxBlock)
 	if r.err != nil {
 		fmt.Fprintf(&text, "%s\n\n", r.err)
 	}

@@ -49,6 +49,8 @@ type summary struct {
 	Destroyed int `json:"destroyed"`
 	Orphaned  int `json:"orphaned"`
 	Held      int `json:"held"`
+	// LosingKeys counts the modified objects that have lost keys.
+	LosingKeys int `json:"losingKeys"`
 }
 
 type reportError struct {
@@ -81,7 +83,8 @@ type change struct {
 	Delay        string    `json:"delay,omitempty"`
 	Effect       xr.Effect `json:"effect,omitempty"`
 	Holds        []string  `json:"holds,omitempty"`
-	// BeforeRollout is true for a deletion that no rollout would delay.
+	LostKeys     []string  `json:"lostKeys,omitempty"`
+	// BeforeRollout is true for a loss that no rollout would delay.
 	BeforeRollout bool `json:"beforeRollout,omitempty"`
 	// Diff has the keys "old" and "new" for a modified object, and otherwise "spec".
 	Diff map[string]any `json:"diff"`
@@ -95,7 +98,7 @@ type change struct {
 func newChange(c preview.ResourceChange, cause string) change {
 	result := change{
 		Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Delay: c.Delay, Effect: xr.Effect(c.Effect), Holds: c.Holds,
-		BeforeRollout: c.BeforeRollout, before: c.Before, after: c.After, cause: cause, denied: c.Denied != "",
+		LostKeys: c.LostKeys, BeforeRollout: c.BeforeRollout, before: c.Before, after: c.After, cause: cause, denied: c.Denied != "",
 	}
 	if c.BeforeRollout {
 		result.cause += " before the rollout"
@@ -171,7 +174,11 @@ func (r *report) changes() []change {
 // summarize counts objects. An XR can have two changes: one to its spec and one to its status.
 func summarize(changes []change) summary {
 	types := map[queryv1alpha1.ObjectReference]preview.ChangeType{}
+	losingKeys := map[queryv1alpha1.ObjectReference]bool{}
 	for _, c := range changes {
+		if len(c.LostKeys) > 0 {
+			losingKeys[c.ObjectReference] = true
+		}
 		if types[c.ObjectReference] == "" || c.Type != preview.ChangeModified {
 			types[c.ObjectReference] = c.Type
 		}
@@ -180,7 +187,7 @@ func summarize(changes []change) summary {
 	for _, changeType := range types {
 		count[changeType]++
 	}
-	s := summary{Added: count[preview.ChangeAdded], Modified: count[preview.ChangeModified]}
+	s := summary{Added: count[preview.ChangeAdded], Modified: count[preview.ChangeModified], LosingKeys: len(losingKeys)}
 	// A deletion counts even if an XR would create the object again, because its state does not return.
 	counted := map[queryv1alpha1.ObjectReference]bool{}
 	for _, c := range changes {

@@ -69,6 +69,9 @@ func printSummary(w io.Writer, r *report) {
 	if r.Crossplane && r.Summary.Destroyed > 0 {
 		fmt.Fprintf(w, "Crossplane would destroy: %s.\n", destroyedKinds(r))
 	}
+	if n := r.Summary.LosingKeys; n > 0 {
+		fmt.Fprintf(w, "Of the modified objects: %d would lose values or variables, which may destroy data.\n", n)
+	}
 	if n := count[statusUnknown]; n > 0 {
 		fmt.Fprintf(w, "Cannot preview %d of %d XRs.\n", n, len(r.XRs))
 	}
@@ -103,6 +106,8 @@ func (p *Printer) printHeading(w io.Writer, group []change) {
 			line += "; would be denied, and a confirmed deletion " + effect + " it"
 		case len(member.Holds) > 0:
 			line += fmt.Sprintf("; would be held (%s), and a later deletion %s it", strings.Join(member.Holds, ", "), effect)
+		case len(member.LostKeys) > 0:
+			line += "; loses the keys " + strings.Join(member.LostKeys, ", ")
 		case effect != "":
 			line += "; " + effect + " it"
 		}

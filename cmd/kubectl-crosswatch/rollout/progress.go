@@ -261,7 +261,11 @@ func (c *command) printDeletions(title string, deletions []v1alpha1.RolloutDelet
 	rows := append(make([][]string, 0, 1+len(deletions)), []string{"RESOURCE NAME", "KIND", "EFFECT", "TOTAL", "STARTED", "STATE", "PROTECTED", "NEEDS PRUNE", "EXAMPLE XR"})
 	yes := map[bool]string{true: "yes", false: "no"}
 	for _, d := range deletions {
-		rows = append(rows, []string{d.ResourceName, d.Kind, d.Effect, strconv.Itoa(d.Total), strconv.Itoa(d.Started), d.State, yes[d.Protected], yes[d.NeedsPrune], d.Example.Key()})
+		effect := d.Effect
+		if d.LostKeys != "" {
+			effect += " (" + cli.SingleLine(d.LostKeys) + ")"
+		}
+		rows = append(rows, []string{d.ResourceName, d.Kind, effect, strconv.Itoa(d.Total), strconv.Itoa(d.Started), d.State, yes[d.Protected], yes[d.NeedsPrune], d.Example.Key()})
 	}
 	return cli.PrintTable(c.Out, rows)
 }

@@ -185,6 +185,11 @@ func (c *command) printRequest(p *v1alpha1.RolloutPolicy, request v1alpha1.Rollo
 		c.printf("XRs that skip a revision: %d. An Orphan policy that it sets was not applied to them, so check the EFFECT column.", s.Skipping)
 	}
 	// A resource name covers its entries in every state, and not only those that halt the rollout.
+	if slices.ContainsFunc(s.Deletions, func(row v1alpha1.RolloutDeletion) bool {
+		return row.Effect == v1alpha1.EffectLosesKeys && slices.Contains(request.Deletions, row.ResourceName)
+	}) {
+		c.printf("A resource with the effect %s is updated, not deleted. The update may destroy data, and waits for no prune.", v1alpha1.EffectLosesKeys)
+	}
 	return c.printDeletions("To approve: deleting the resources with these names, in all XRs that this rollout reaches.",
 		slices.DeleteFunc(slices.Clone(s.Deletions), func(row v1alpha1.RolloutDeletion) bool { return !slices.Contains(request.Deletions, row.ResourceName) }))
 }

@@ -43,6 +43,11 @@ spec:
   resources:
     changed: {apiVersion: v1, kind: ConfigMap, metadata: {name: changed}, data: {size: small, stale: "true"}}
     renamed: {apiVersion: v1, kind: ConfigMap, metadata: {name: dropped}}`
+	withoutPersistence = `
+apiVersion: shop.example.org/v1
+kind: App
+metadata: {name: chart, namespace: shop}
+spec: {resources: {db: {apiVersion: helm.m.crossplane.io/v1beta1, kind: Release, spec: {forProvider: {values: {replicas: 1}}}}}}`
 	withoutResourcesField = `
 apiVersion: apiextensions.crossplane.io/v2
 kind: CompositeResourceDefinition
@@ -73,7 +78,7 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 	t.Parallel()
 	c := startRehearsalCluster(t)
 	operator := c.startOperator()
-	c.eventually("apply", "-f", "testdata/rehearsal.yaml")
+	c.eventually("apply", "-f", "testdata/rehearsal.yaml", "-f", "testdata/helm.yaml")
 	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "apps,databases", "--all")
 	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "app/nested")
 	c.eventually("create", "-f", "testdata/rollout-policy.yaml")
@@ -87,6 +92,7 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 
 	r.expect("diff -f testdata/rehearsal.yaml", cli.ExitOK, "0 removed, 0 added, 0 modified")
 	diff(withoutVolume, cli.ExitDifferences, "would be held (Protected)")
+	diff(withoutPersistence, cli.ExitDifferences, "by App/chart (shop); loses the keys persistence\n", "1 would lose values")
 	diff(withRename, cli.ExitDifferences, "Summary: 0 removed, 0 added, 2 modified")
 	diff(withoutResourcesField, cli.ExitInvalid, "the operator keeps the present CRD")
 	diff(withForeignSpy, cli.ExitFailure, "requirableFrom: Cluster")
@@ -104,11 +110,12 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 	before := c.snapshot()
 
 	diff(withoutVolume, cli.ExitDifferences, "by App/steady (shop); destroys it\n", "Crossplane would destroy: 1 PersistentVolumeClaim.")
+	diff(withoutPersistence, cli.ExitDifferences, "by App/chart (shop); loses the keys persistence\n", "1 would lose values")
 	diff(withRename, cli.ExitDifferences, "--- ConfigMap/dropped (shop)", "+++ ConfigMap/dropped (shop)", "Summary: 1 removed, 1 added, 1 modified")
 	diff(withoutResourcesField, cli.ExitDifferences, "the new schema erases spec.resources", "1 PersistentVolumeClaim", "~~~ App/edited (shop), proposed")
 	diff(withForeignSpy, cli.ExitDifferences, "0 failed")
 	diff(withNewRevision, cli.ExitDifferences, "Summary: 0 removed, 0 added, 1 modified")
-	out := diff(withToken, cli.ExitDifferences, "Found the dependencies of 13 of 13 XRs", "Summary: 0 removed, 1 added, 0 modified. XRs: 0 changed, 1 unchanged")
+	out := diff(withToken, cli.ExitDifferences, "Found the dependencies of 14 of 14 XRs", "Summary: 0 removed, 1 added, 0 modified. XRs: 0 changed, 1 unchanged")
 	if strings.Contains(out, "password-first") {
 		t.Errorf("the output contains a Secret's value:\n%s", out)
 	}

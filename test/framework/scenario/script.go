@@ -153,7 +153,13 @@ func WaitRun(env *framework.Env, xr client.Object, prefix string) {
 // the kind's watch. The operator may compose the kind.
 func PrivateKind(env *framework.Env, group, kind string, scope extv1.ResourceScope) schema.GroupVersionKind {
 	env.T.Helper()
-	crd := registry.CRD(group+"."+env.Namespace+".example.org", kind)
+	return InstallKind(env, group+"."+env.Namespace+".example.org", kind, scope)
+}
+
+// InstallKind is like PrivateKind for a whole API group, which no other test may use.
+func InstallKind(env *framework.Env, group, kind string, scope extv1.ResourceScope) schema.GroupVersionKind {
+	env.T.Helper()
+	crd := registry.CRD(group, kind)
 	crd.Spec.Scope = scope
 	role := framework.ClusterRole(crd.Name)
 	role.Labels = map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
