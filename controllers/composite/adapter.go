@@ -65,7 +65,7 @@ func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (p
 		r.Reference.Namespace = confinedTo
 		return pipeline.ConfinedReader{
 			Reader: referenceReader{informer, h, r.Reference}, Namespace: confinedTo,
-			MatchesElsewhere: func(name string) bool { return informer.MatchesOutside(confinedTo, name, r.Reference.Labels) },
+			MatchesElsewhere: func() bool { return informer.MatchesOutside(confinedTo, r.Reference.Labels) },
 		}, nil
 	}
 	if !informer.Kind().Namespaced {

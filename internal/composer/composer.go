@@ -16,7 +16,6 @@
 package composer
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -118,7 +117,7 @@ func (r *Request) newJob() (job model.Job, err error) {
 		memory.Deletions.SetBaseline(job.XR)
 	}
 	job.XRD, job.Revision, job.Refresh = selected.XRD, selected.Revision, r.Refresh
-	job.Hold, job.FormerRevision, job.Received = memory.Deletions.Hold(), cmp.Or(memory.Deletions.Revision(), memory.InitialRevision), memory.Inheritance.Received
+	job.Hold = memory.Deletions.Hold()
 	if job.GracePeriod, err = v1.DeletionGracePeriod(selected.Revision.Annotations, job.DeletionGracePeriod); err != nil {
 		return model.Job{}, fmt.Errorf("cannot use Composition %q: %w", selected.Composition, err)
 	}

@@ -84,14 +84,14 @@ func (b *Sandbox) newRequest() *composer.Request {
 	clients := cluster.Clients{Cache: proposedReader{config.Cache, b}, Dynamic: b.Client(), Applier: apply.NewApplier(b.Client()), Runner: config.Runner}
 	c := cluster.NewClient(clients, config.Settings, b, b.Object, b.Resource, 0)
 	memory := model.NewMemory(c.XR.Before)
-	memory.InitialRevision = c.XR.As(cmp.Or(b.Stored, b.Object)).CompositionRevisionRef()
 	return &composer.Request{Client: c, Memory: &composer.Memory{Plan: memory}}
 }
 
 // selectRevision selects the revision, and reports if it is not that of a proposed Composition.
 func (b *Sandbox) selectRevision(ctx context.Context, r *composer.Request) (err error) {
 	x, s := &r.Client.XR, &r.Trace.Selection
-	in := selection.Input{Settings: x.Job().Settings, XR: x.Latest, Last: r.Memory.Plan.InitialRevision, Revision: b.walk.revisions[b.key]}
+	last := x.As(cmp.Or(b.Stored, b.Object)).CompositionRevisionRef()
+	in := selection.Input{Settings: x.Job().Settings, XR: x.Latest, Last: last, Revision: b.walk.revisions[b.key]}
 	*s, err = selection.Select(ctx, r.Client.Cache, in)
 	if policy, _ := selection.PolicyOf(ctx, b.walk.config.Composite.Cache, s.Composition); policy != nil && b.ignoresPolicyOf(s.Composition) {
 		b.governed = s.Composition
@@ -158,7 +158,7 @@ func (b *Sandbox) listProtected(t *model.Trace) {
 	x, composition := t.Job.XR, t.Selection.Composition
 	for _, r := range t.Results.Resources {
 		if r.Object != nil && !x.IsDeleting() &&
-			t.Observed.Rules.Classify(protect.Subject{Object: r.Object, XR: x.Unstructured, Composition: composition, ResourceName: r.Name}) == protect.Protected {
+			t.Observed.Rules.Classify(protect.Subject{Object: r.Object, XR: x.Unstructured, ResourceName: r.Name}) == protect.Protected {
 			b.protected = append(b.protected, ProtectedResource{Composition: composition, ResourceName: r.Name, Kind: r.Object.GetKind()})
 		}
 	}

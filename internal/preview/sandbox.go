@@ -112,7 +112,7 @@ func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeli
 	}
 	return pipeline.ConfinedReader{
 		Reader: objects, Namespace: confinedTo,
-		MatchesElsewhere: func(name string) bool { return informer.MatchesOutside(confinedTo, name, r.Reference.Labels) },
+		MatchesElsewhere: func() bool { return informer.MatchesOutside(confinedTo, r.Reference.Labels) },
 	}, nil
 }
 

@@ -55,8 +55,6 @@ type HeldResource struct {
 	ResourceName string `json:"resourceName,omitempty"`
 	// ExternalName is set for a managed resource that has one.
 	ExternalName string `json:"externalName,omitempty"`
-	// Composition is the one that last desired the object.
-	Composition string `json:"composition,omitempty"`
 	// Below is the UID of the undesired XR or claim with which the object would be deleted. It is empty
 	// for a resource of the Hold's own XR.
 	Below types.UID `json:"below,omitempty"`

@@ -6,7 +6,6 @@ package xr
 import (
 	"cmp"
 	"maps"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -163,10 +162,4 @@ func (x XR) connectionSecretFields() types.NamespacedName {
 func Of(obj *unstructured.Unstructured) XR {
 	_, modern, _ := unstructured.NestedFieldNoCopy(obj.Object, "spec", "crossplane")
 	return New(obj, !modern)
-}
-
-// CompositionOf returns the Composition in the name of a revision, or "". A pinned XR can reference
-// another Composition than the one that it uses.
-func CompositionOf(revision string) string {
-	return revision[:max(0, strings.LastIndex(revision, "-"))]
 }

@@ -10,10 +10,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// ProtectComposition creates a ProtectionPolicy for all resources of the Composition, until the test ends.
-func (env *Env) ProtectComposition(name string) {
+// ProtectNamespace creates a ProtectionPolicy for all resources of the XRs and claims in the
+// namespace, until the test ends.
+func (env *Env) ProtectNamespace(name string) {
 	env.T.Helper()
-	policy := &v1alpha1.ProtectionPolicy{Spec: v1alpha1.ProtectionPolicySpec{Protect: []v1alpha1.ProtectionRule{{Composition: name}}}}
+	policy := &v1alpha1.ProtectionPolicy{Spec: v1alpha1.ProtectionPolicySpec{Protect: []v1alpha1.ProtectionRule{{Namespaces: []string{name}}}}}
 	policy.Name = name
 	env.Create(policy)
 }

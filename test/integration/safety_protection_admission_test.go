@@ -40,7 +40,7 @@ func TestProtectionPolicyAdmission(t *testing.T) {
 		{`exempt: [{kinds: []}]`, "should have at least 1 items"},
 		{`exempt: [{namespaces: []}]`, "should have at least 1 items"},
 		{`exempt: [{namespaces: [""]}]`, "spec.exempt[0].namespaces[0]: Invalid value"},
-		{`exempt: [{composition: ""}]`, "spec.exempt[0].composition: Invalid value"},
+		{`exempt: [{resourceName: ""}]`, "spec.exempt[0].resourceName: Invalid value"},
 		{`exempt: [{selector: {matchLabels: {}}}]`, "must have a label or an expression"},
 		{`exempt: [{managedResources: false}]`, "must be true or omitted"},
 		{`protect: [{kinds: [{kind: Disk}]}]`, "spec.protect[0].kinds[0].group: Required value"},

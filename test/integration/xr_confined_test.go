@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -92,67 +91,20 @@ func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
 	env.WaitUID(copied)
 }
 
-func TestResourceOfASecretThatBecomesWithheldIsKept(t *testing.T) {
+func TestMatchOfAnotherTenantDoesNotBlockADeletion(t *testing.T) {
 	env := framework.Parallel(t)
-	other := framework.New(t).Namespace
 	env.ServeFunction("logins", copyLogins)
 	composition := env.CreateComposition(framework.AppKind, framework.Step("logins", nil))
 	env.MergePatch(composition, `{"metadata":{"annotations":{%q:"0s"}}}`, v1.AnnotationDeletionGracePeriod)
-	for _, name := range []string{"stays", "moves", "obsolete"} {
-		env.Create(loginOf(env, env.Namespace, name))
-	}
-	xr := env.CreateXR(framework.AppKind, "tenant", nil)
-	moved, obsolete := env.ConfigMap("moves", nil, nil), env.ConfigMap("obsolete", nil, nil)
-	uid := env.WaitUID(moved)
+	env.Create(loginOf(env, env.Namespace, "stays"))
+	env.Create(loginOf(env, env.Namespace, "obsolete"))
+	env.Create(loginOf(env, framework.New(t).Namespace, "obsolete"))
+	env.WaitReady(env.CreateXR(framework.AppKind, "tenant", nil))
+	obsolete := env.ConfigMap("obsolete", nil, nil)
 	env.WaitUID(obsolete)
-	env.WaitReady(xr)
 
-	env.Create(loginOf(env, other, "moves"))
-	env.Delete(loginOf(env, env.Namespace, "moves"))
-	env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
-
-	t.Log("The other tenant's match does not block an ordinary deletion")
 	env.Delete(loginOf(env, env.Namespace, "obsolete"))
 	env.Eventually("the deletion of the obsolete resource", env.Gone(obsolete))
-	if intact, state := env.Intact(moved, uid)(); !intact {
-		t.Errorf("the resource of the moved Secret was deleted: %s", state)
-	}
-}
-
-// A WatchPolicy that is removed restricts a requirement in the same way.
-func TestResourceIsKeptWhenItsRequirementBecomesConfined(t *testing.T) {
-	env := framework.Parallel(t)
-	other := framework.New(t).Namespace
-	env.ServeFunction("logins", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		rsp, err := copyLogins(req)
-		if declared, _ := respond.Required(req, "declared"); len(declared) > 0 {
-			req = proto.CloneOf(req)
-			req.RequiredResources["logins"] = req.GetRequiredResources()["declared"]
-			rsp, err = copyLogins(req)
-			rsp.Requirements = nil
-		}
-		return rsp, err
-	})
-	declaring := framework.Step("logins", nil)
-	declaring.Requirements = &v1.FunctionRequirements{RequiredResources: []v1.RequiredResourceSelector{
-		{RequirementName: "declared", APIVersion: "v1", Kind: "Secret", MatchLabels: map[string]string{"login-of": env.Namespace}},
-	}}
-	composition := env.CreateComposition(framework.AppKind, declaring)
-	env.MergePatch(composition, `{"metadata":{"annotations":{%q:"0s"}}}`, v1.AnnotationDeletionGracePeriod)
-	env.Create(loginOf(env, env.Namespace, "own"))
-	env.Create(loginOf(env, other, "foreign"))
-	xr := env.CreateXR(framework.AppKind, "tenant", nil)
-	copied := env.ConfigMap("foreign", nil, nil)
-	uid := env.WaitUID(copied)
-	env.WaitUID(env.ConfigMap("own", nil, nil))
-	env.WaitReady(xr)
-
-	framework.Update(env, composition, func(c *v1.Composition) { c.Spec.Pipeline[0].Requirements = nil })
-	env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
-	env.Reconcile(xr)
-	if intact, state := env.Intact(copied, uid)(); !intact {
-		t.Errorf("the resource of the withheld Secret was deleted: %s", state)
-	}
 }
 
 func TestSecretNameWithoutNamespaceMatchesNothing(t *testing.T) {

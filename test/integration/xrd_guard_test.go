@@ -233,7 +233,7 @@ func TestRefusedXRDHoldsAllDeletions(t *testing.T) {
 	a.install()
 	a.waitAccepted()
 	a.Create(&v1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}, Spec: v1alpha1.ProtectionPolicySpec{
-		Protect: []v1alpha1.ProtectionRule{{Composition: a.composition.Name, ResourceName: "one-ledger"}},
+		Protect: []v1alpha1.ProtectionRule{{Namespaces: []string{a.Namespace}, ResourceName: "one-ledger"}},
 		Exempt:  []v1alpha1.ProtectionRule{{Namespaces: []string{a.Namespace}}}, // so that the others are not held with it
 	}})
 	root := a.CreateXR(a.kind, "one", a.ParseYAML(`{databases: [orders, scratch, ledger]}`))

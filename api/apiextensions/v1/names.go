@@ -65,7 +65,7 @@ const (
 	// ID make the confirmation keep the resource's data.
 	AnnotationPrune = "crosswatch.io/prune"
 	// AnnotationHeld is set by the operator on a resource whose deletion awaits a confirmation, so that the
-	// hold survives a backup. The value is the Composition that last desired the resource.
+	// hold survives a backup. The value is "true".
 	AnnotationHeld = "crosswatch.io/held"
 	// AnnotationPausedByHold is set by the operator, together with AnnotationPaused, on a held resource,
 	// and by the plugin on the objects of an XR that it orphans. The operator removes both when the resource is

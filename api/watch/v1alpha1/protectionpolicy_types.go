@@ -54,12 +54,6 @@ type ProtectionRule struct {
 	// +optional
 	Namespaces []string `json:"namespaces,omitempty"`
 
-	// Composition is a pattern for the name of the Composition of the resource's XR.
-	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:Pattern=`^[a-z0-9.*-]+$`
-	// +optional
-	Composition string `json:"composition,omitempty"`
-
 	// ResourceName is a pattern for the resource's key in the pipeline's desired state.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

@@ -113,7 +113,7 @@ func (c *command) printCreated(ctx context.Context, parent *unstructured.Unstruc
 		name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
 		switch {
 		case object.GetCreationTimestamp().Time.Before(since):
-		case rules.Classify(protect.Subject{Object: object, XR: parent, Composition: asXR(parent).CompositionRef(), ResourceName: name}) == protect.Protected:
+		case rules.Classify(protect.Subject{Object: object, XR: parent, ResourceName: name}) == protect.Protected:
 			c.printf("    probably holds the protected %s/%s until you prune it", ref.Kind, ref.Name)
 		default:
 			c.printf("    probably deletes %s/%s", ref.Kind, ref.Name)

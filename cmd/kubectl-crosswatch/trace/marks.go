@@ -4,7 +4,6 @@
 package trace
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -44,13 +43,12 @@ func (b *builder) readRules(ctx context.Context) *protect.Rules {
 // mark records which children of an XR or claim are protected or held.
 func (b *builder) mark(ctx context.Context, parent *node, children []*node) {
 	holds := slices.Concat(parent.inherited, xr.New(parent.Object, false).Holds())
-	composition := cmp.Or(xr.New(parent.Object, false).CompositionRef(), xr.New(parent.Object, true).CompositionRef())
 	for _, n := range children {
 		n.inherited, n.Held = holds, heldIn(holds, xr.IDOf(n.Object))
 		n.Protected = n.Held != nil && n.Held.Reason == xr.HoldProtected
 		if name := n.field("metadata", "annotations", v1.AnnotationCompositionResourceName); name != "" && !n.Protected {
 			b.rulesOnce.Do(func() { b.rules = b.readRules(ctx) })
-			n.Protected = b.rules.Classify(protect.Subject{Object: n.Object, XR: parent.Object, Composition: composition, ResourceName: name}) == protect.Protected
+			n.Protected = b.rules.Classify(protect.Subject{Object: n.Object, XR: parent.Object, ResourceName: name}) == protect.Protected
 		}
 	}
 }

@@ -62,13 +62,13 @@ func (e *executor) guardExternalName(ctx context.Context, t *task, req apply.Req
 		return req, nil
 	}
 	n := &model.Node{Observation: cmp.Or(t.observed, &render.Observation{Name: t.resource.Name, Ref: t.resource.Ref, Resource: req.Resource, Object: req.Live})}
-	switch updateOf(req).Rename(guard.ClassOf(&e.trace.Job, e.trace.Observed.Rules, n), e.trace.Plan.Guards) {
+	switch updateOf(req).Rename(guard.AddressClassOf(&e.trace.Job, e.trace.Observed.Rules, n), e.trace.Plan.Guards) {
 	case guard.AllowRename:
 	case guard.KeepName:
 		return e.keepExternalName(ctx, t, req)
 	case guard.RefuseRename:
 		t.deferred = true
-		return req, e.refuseRename(ctx, n, guard.ExternalNameOf(req.Live), guard.ExternalNameOf(req.Object))
+		return req, e.refuseRename(n, guard.ExternalNameOf(req.Live), guard.ExternalNameOf(req.Object))
 	case guard.DeferRename:
 		t.deferred = true
 	}
@@ -101,15 +101,11 @@ func (e *executor) keepExternalName(ctx context.Context, t *task, req apply.Requ
 	return req, nil
 }
 
-func (e *executor) refuseRename(ctx context.Context, n *model.Node, stored, desired string) (err error) {
+func (e *executor) refuseRename(n *model.Node, stored, desired string) error {
 	if desired == guard.ExternalNameOf(n.Object) {
 		return nil // The pipeline has yet to observe the stored name, which it may return.
 	}
-	if present, former := guard.CompositionsOf(&e.trace.Job, n); former != present && !n.IsMarkedHeld() && !e.trace.Job.IsPreview() {
-		// The next reconcile would not know the former Composition, whose rules may be the only protection.
-		_, err = e.patch(ctx, model.Write{Object: n.Observation, Patch: model.MetadataPatch("annotations", map[string]any{v1.AnnotationHeld: former})}, false)
-	}
-	return cmp.Or(err, renameError(n.Ref, stored, desired, e.printableName(desired, stored)))
+	return renameError(n.Ref, stored, desired, e.printableName(desired, stored))
 }
 
 // printableName redacts a desired external name, which may come from a Secret. It spares the parts that

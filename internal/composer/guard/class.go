@@ -4,45 +4,38 @@
 package guard
 
 import (
-	"cmp"
-
 	corev1 "k8s.io/api/core/v1"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// CompositionsOf returns the Composition of the object's XR, and the one that last desired the object.
-func CompositionsOf(job *model.Job, n *model.Node) (present, former string) {
-	marked := n.Object.GetAnnotations()[v1.AnnotationHeld]
-	if n.Parent != nil {
-		present = xr.CompositionOf(xr.Of(n.Parent.Object).CompositionRevisionRef())
-		return present, cmp.Or(marked, present)
-	}
-	present = job.Revision.Labels[v1.LabelCompositionName]
-	return present, cmp.Or(job.Hold.Resource(n.Object.GetUID()).Composition, marked, xr.CompositionOf(job.FormerRevision), present)
+// ClassOf returns the object's protection against deletion.
+func ClassOf(job *model.Job, rules *protect.Rules, n *model.Node) protect.Class {
+	return classOf(protect.Subject{Object: n.Object, XR: job.XR.Unstructured}, rules, n)
 }
 
-// ClassOf returns the object's strongest protection under both Compositions, so that a switch between them
-// neither evades a rule nor gains an exemption. A rename evades no rule either.
-func ClassOf(job *model.Job, rules *protect.Rules, n *model.Node) protect.Class {
+// AddressClassOf returns the protection of a managed resource's address, which it also has while it
+// only observes.
+func AddressClassOf(job *model.Job, rules *protect.Rules, n *model.Node) protect.Class {
+	return classOf(protect.Subject{Object: n.Object, XR: job.XR.Unstructured, ForAddress: true}, rules, n)
+}
+
+// classOf also tries the object's former resource names, so that a rename evades no rule.
+func classOf(subject protect.Subject, rules *protect.Rules, n *model.Node) protect.Class {
 	switch {
 	case n.Name == "" && n.Ref.GVK == corev1.SchemeGroupVersion.WithKind("Secret"):
 		return protect.Unprotected // The connection Secret of a nested XR is no reason to hold that XR.
 	case n.Unmoved != "":
 		return protect.Protected // The move was meant to keep the object.
 	}
-	class, parent := protect.Exempt, job.XR.Unstructured
 	if n.Parent != nil {
-		parent = n.Parent.Object
+		subject.XR = n.Parent.Object
 	}
-	present, former := CompositionsOf(job, n)
+	class := protect.Exempt
 	for _, name := range append([]string{n.Name}, n.FormerNames()...) {
-		for _, composition := range []string{present, former} {
-			class = max(class, rules.Classify(protect.Subject{Object: n.Object, XR: parent, Composition: composition, ResourceName: name}))
-		}
+		subject.ResourceName = name
+		class = max(class, rules.Classify(subject))
 		if class == protect.Exempt {
 			break
 		}

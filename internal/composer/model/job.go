@@ -98,10 +98,6 @@ type Job struct {
 	GracePeriod time.Duration
 	// Hold is that of the XR's last decision, or nil.
 	Hold *xr.Hold
-	// FormerRevision names the revision with which the XR was last composed, or is empty.
-	FormerRevision string
-	// Received is Inheritance.Received after the XR's last complete pipeline.
-	Received map[string][]string
 	Refresh
 }
 

@@ -44,8 +44,6 @@ type Observed struct {
 
 	// Adoptable has the objects that exist under a desired name, and that the pipeline did not observe.
 	Adoptable map[render.Identity]*unstructured.Unstructured
-	// MatchLost is true if a match that the previous pipeline may have received is now withheld.
-	MatchLost bool
 	// Rules are compiled from the ProtectionPolicies whose resource versions are in Policies, by name.
 	Rules    *protect.Rules
 	Policies map[string]string

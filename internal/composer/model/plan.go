@@ -175,24 +175,10 @@ type Guards struct {
 type Memory struct {
 	Deletions deletion.Queue
 	// Updates has the grace periods of the destructive updates.
-	Updates     deletion.Periods
-	Inheritance Inheritance
-	// InitialRevision is the one that the XR referenced before its first reconcile in this process.
-	InitialRevision string
+	Updates deletion.Periods
 }
 
 // NewMemory returns the Memory of an XR that this process has not reconciled yet.
 func NewMemory(x xr.XR) Memory {
-	return Memory{Deletions: deletion.NewQueue(x), InitialRevision: x.CompositionRevisionRef()}
-}
-
-// An Inheritance remembers the objects that may have been composed from matches that are now withheld,
-// until a pipeline desires them again. Crossplane, which withholds nothing, might keep them. They are
-// the objects that an XR has at its first complete pipeline in this process, and whenever a match
-// becomes withheld.
-type Inheritance struct {
-	Started bool
-	Objects []render.Identity
-	// Received has the names of each pipeline.ConfinedMatch of the latest complete pipeline, by key.
-	Received map[string][]string
+	return Memory{Deletions: deletion.NewQueue(x)}
 }

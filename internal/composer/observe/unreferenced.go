@@ -19,7 +19,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -44,8 +43,6 @@ func Targets(ctx context.Context, c *cluster.Client, job *model.Job, known model
 	if len(o.Observed) > len(known.Observed) {
 		return o.result(), ErrIncomplete
 	}
-	o.MatchLost = job.Mode != model.Preview &&
-		slices.ContainsFunc(desired.Pipeline.Confined, func(m pipeline.ConfinedMatch) bool { return isLost(job.Received, m) })
 	var err error
 	if o.Rules, o.Policies, err = readRules(ctx, c); err == nil {
 		err = c.Host.ValidateCaches(ctx, false)
@@ -241,17 +238,4 @@ func (o *observer) rediscoveredAs(ref dependency.Reference) string {
 		}
 	}
 	return ""
-}
-
-// isLost reports whether a match that the previous pipeline may have received is now withheld: either
-// the requirement was not confined then, or an object has moved to another namespace.
-func isLost(received map[string][]string, match pipeline.ConfinedMatch) bool {
-	before, wasConfined := received[match.Key]
-	if !wasConfined {
-		return match.MatchesElsewhere("")
-	}
-	return slices.ContainsFunc(before, func(name string) bool {
-		_, found := slices.BinarySearch(match.Names, name)
-		return !found && match.MatchesElsewhere(name)
-	})
 }

@@ -99,9 +99,8 @@ func (p *planner) candidateFor(o *render.Observation) deletion.Candidate {
 }
 
 func (p *planner) objectFor(n *model.Node) deletion.Object {
-	_, former := guard.CompositionsOf(&p.Job, n)
 	o := deletion.Object{
-		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Composition: former, Effect: model.EffectOf(n.Object)},
+		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Effect: model.EffectOf(n.Object)},
 		Class:        guard.ClassOf(&p.Job, p.Observed.Rules, n), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
 	o.Retired = o.Class != protect.Protected && xr.IsPausedByHold(n.Object)
@@ -128,7 +127,11 @@ func (p *planner) incompleteFor(o *render.Observation) string {
 	if o.Restored && !p.Desired.Draft.IsReady() {
 		return "it was restored, and its pipeline may desire more resources once the present ones are ready"
 	}
-	return p.withheldFor(o)
+	// Partly withheld matches hold nothing: tenants commonly use the same labels.
+	if len(p.Desired.Pipeline.Withheld) > 0 {
+		return "matches of a requirement were withheld"
+	}
+	return ""
 }
 
 // addRemaining adds the facts about the objects under the root XR that this XR does not delete.

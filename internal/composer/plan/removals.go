@@ -64,7 +64,7 @@ func (p *planner) keep(o omission) []model.Step {
 	step := model.Step{Object: top, Failure: fmt.Sprintf("resource %q: cannot update %s, which is no longer desired", top.Name, top.Ref)}
 	switch {
 	case !top.Restored && o.NeedsConsent && !o.IsDue() && !top.IsMarkedHeld():
-		step.Writes = []model.Write{update(top, model.MetadataPatch("annotations", map[string]any{v1.AnnotationHeld: o.facts.Objects[0].Composition}))}
+		step.Writes = []model.Write{update(top, model.MetadataPatch("annotations", map[string]any{v1.AnnotationHeld: "true"}))}
 	case top.Restored && o.facts.Unknown == "" && p.mayAdopt(o):
 		adopted := top.Object.DeepCopy()
 		step.Err = p.Observed.SetController(adopted)

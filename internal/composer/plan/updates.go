@@ -77,7 +77,7 @@ func (p *planner) findRenames(observed map[render.Identity]*render.Observation) 
 			continue
 		}
 		update := guard.Update{Live: o.Object, Desired: res.Object, Manager: model.FieldManagerOf(p.Job.XR)}
-		if update.Abandons() && guard.ClassOf(&p.Job, p.Observed.Rules, &model.Node{Observation: o}) == protect.Protected {
+		if update.Abandons() && guard.AddressClassOf(&p.Job, p.Observed.Rules, &model.Node{Observation: o}) == protect.Protected {
 			guards.KeepsNames, guards.RefusesNames = true, guards.RefusesNames || desired != ""
 		}
 	}

@@ -355,12 +355,9 @@ func (i *Informer) UnsortedEntries(namespace string, match map[string]string) []
 	return out
 }
 
-// MatchesOutside reports whether a cached object of another namespace has all the labels, and the
-// name unless that is empty.
-func (i *Informer) MatchesOutside(namespace, name string, match map[string]string) bool {
-	return slices.ContainsFunc(i.UnsortedEntries("", match), func(e *Entry) bool {
-		return e.GetNamespace() != namespace && (name == "" || e.GetName() == name)
-	})
+// MatchesOutside reports whether a cached object of another namespace has all the labels.
+func (i *Informer) MatchesOutside(namespace string, match map[string]string) bool {
+	return slices.ContainsFunc(i.UnsortedEntries("", match), func(e *Entry) bool { return e.GetNamespace() != namespace })
 }
 
 func byName(a, b *unstructured.Unstructured) int {

@@ -53,19 +53,8 @@ type ConfinedReader struct {
 	// Reader reads the requirement's labels in Namespace.
 	Reader    Reader
 	Namespace string
-	// MatchesElsewhere reports whether objects in other namespaces have the requirement's labels,
-	// and the name unless that is empty.
-	MatchesElsewhere func(name string) bool
-}
-
-// A ConfinedMatch is what a selector received from a ConfinedReader.
-type ConfinedMatch struct {
-	// Key identifies the requirement within a pipeline, even if its labels change.
-	Key string
-	// Names are those of the objects that the function received, sorted.
-	Names []string
-	// MatchesElsewhere is that of the ConfinedReader.
-	MatchesElsewhere func(name string) bool
+	// MatchesElsewhere reports whether objects in other namespaces have the requirement's labels.
+	MatchesElsewhere func() bool
 }
 
 // Get returns nil, because a name without a namespace matches no object of a namespaced kind.

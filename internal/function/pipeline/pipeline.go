@@ -49,8 +49,6 @@ type Output struct {
 	Withheld []string
 	// PartlyWithheld is true if StepResult.PartlyWithheld is for any step.
 	PartlyWithheld bool
-	// Confined has StepResult.Confined of all steps.
-	Confined []ConfinedMatch
 	// Expires is the earliest expiry of a response, or zero if none expires.
 	Expires time.Time
 	// Secrets knows the secret values in all requests and responses, for later messages about them.
@@ -115,7 +113,6 @@ func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 		out.Inputs = append(out.Inputs, result.Inputs...)
 		out.Withheld = append(out.Withheld, result.Withheld...)
 		out.PartlyWithheld = out.PartlyWithheld || result.PartlyWithheld
-		out.Confined = append(out.Confined, result.Confined...)
 		out.missingInput = out.missingInput || result.MissingInput
 		out.expireBy(result.Expires)
 		if err := out.addResults(step.Step, result.Response); err != nil {

@@ -26,8 +26,6 @@ type item struct {
 	err         error
 	// withheld is true if the item might have more resources without a ConfinedReader.
 	withheld bool
-	// confined is nil unless a ConfinedReader served a selector.
-	confined *ConfinedMatch
 }
 
 func firstError(items []item) error {
@@ -48,11 +46,10 @@ type readCache struct {
 	fetched   map[string][]item     // by requirement name
 	resources map[string]*Resources // by reference
 	inputs    []dependency.Input    // one for each entry of resources
-	names     map[string][]string   // for the entries of resources that a ConfinedReader served
 }
 
 func newReadCache(step Step, schemas SchemaSource) *readCache {
-	return &readCache{step: step, schemas: schemas, fetched: map[string][]item{}, resources: map[string]*Resources{}, names: map[string][]string{}}
+	return &readCache{step: step, schemas: schemas, fetched: map[string][]item{}, resources: map[string]*Resources{}}
 }
 
 // fetch records each requirement as a dependency and then reads it.
@@ -136,17 +133,6 @@ func (r *readCache) hasEmpty(requirements []dependency.Requirement) bool {
 	})
 }
 
-// confined returns the matches of the selectors that a ConfinedReader served.
-func (r *readCache) confined(requirements []dependency.Requirement) (matches []ConfinedMatch) {
-	for _, q := range requirements {
-		i := slices.IndexFunc(r.fetched[q.Name], func(it item) bool { return it.confined != nil && sameSelector(it.requirement, q) })
-		if i >= 0 && q.From != dependency.Bootstrap {
-			matches = append(matches, *r.fetched[q.Name][i].confined)
-		}
-	}
-	return matches
-}
-
 func (r *readCache) require(ctx context.Context, want dependency.Requirement) (Reader, error) {
 	kind := want.Reference.GVK
 	if field(want) == fieldSchemas {
@@ -186,24 +172,14 @@ func (r *readCache) readConfined(ctx context.Context, it *item, from ConfinedRea
 	ref := it.requirement.Reference
 	key := "confined " + ref.String() // A bootstrap requirement with this selector has other items.
 	if _, ok := r.resources[key]; !ok {
-		objects, err := readObjects(ctx, ref, from)
-		if err != nil {
-			return err
-		}
-		found, err := encodeObjects(objects)
+		found, err := readEncoded(ctx, ref, from)
 		if err != nil {
 			return err
 		}
 		r.remember(key, found)
-		for _, obj := range objects {
-			r.names[key] = append(r.names[key], obj.GetName())
-		}
 	}
-	it.resources, it.withheld = r.resources[key], from.MatchesElsewhere("")
-	it.confined = &ConfinedMatch{
-		Key:   fmt.Sprintf("%q %q %s", r.step.Name, it.requirement.Name, ref.GVK.GroupKind()),
-		Names: r.names[key], MatchesElsewhere: from.MatchesElsewhere,
-	}
+	it.resources = r.resources[key]
+	it.withheld = from.MatchesElsewhere()
 	return nil
 }
 

@@ -63,8 +63,6 @@ type StepResult struct {
 	Withheld []string
 	// PartlyWithheld is true if a ConfinedReader returned some matches of a requirement, but not all.
 	PartlyWithheld bool
-	// Confined has the matches of each selector that a ConfinedReader served.
-	Confined []ConfinedMatch
 
 	// Hint allows the next evaluation to be seeded. It may be nil.
 	Hint *SeedHint
@@ -162,7 +160,7 @@ func (e *evaluation) result(final outcome, requirements []dependency.Requirement
 	withheld, partly := e.reads.withheld(requirements)
 	return &StepResult{
 		Response: final.message, Requirements: requirements, Inputs: e.reads.inputs, Withheld: withheld, PartlyWithheld: partly,
-		Confined: e.reads.confined(requirements), MissingInput: e.reads.hasEmpty(requirements), Hint: hint, Iterations: e.iterations,
+		MissingInput: e.reads.hasEmpty(requirements), Hint: hint, Iterations: e.iterations,
 	}
 }
 

@@ -115,7 +115,7 @@ func (f forest) tree(top object) []object {
 func protectedData(tree []object) string {
 	var names []string
 	for _, o := range tree {
-		if protect.NewRules(nil).LosesData(tree[0].Unstructured, o.Unstructured) {
+		if protect.NewRules(nil).LosesData(tree[0].Unstructured, o.Unstructured) && !protect.OrphansWithXR(o.Unstructured) {
 			names = append(names, xr.IDOf(o.Unstructured).String())
 		}
 	}
@@ -138,7 +138,9 @@ func (in *inspection) reportResources(all []object, owned forest) {
 	}
 	for _, o := range all {
 		same := byExternal[protect.ExternalIdentity(o.Unstructured)]
-		twin := slices.IndexFunc(same, func(other object) bool { return other.GetUID() != o.GetUID() })
+		twin := slices.IndexFunc(same, func(other object) bool {
+			return other.GetUID() != o.GetUID() && protect.ExternalOf(o.Unstructured).MayBe(protect.ExternalOf(other.Unstructured))
+		})
 		switch {
 		case twin >= 0 && detached.Has(o.GetUID()):
 			in.add(Warning, "Shared", o.String(), fmt.Sprintf("It has the same external resource as %s.", same[twin]), howToRemoveTwin(o))

@@ -86,7 +86,7 @@ func (c *checker) inspectComposedObject(u *unstructured.Unstructured, parent *co
 		c.inspectComposedRole(u)
 	}
 	// The built-in list needs nothing from the XR.
-	if u.GetDeletionTimestamp() == nil && protect.NewRules(nil).LosesData(&unstructured.Unstructured{}, u) {
+	if u.GetDeletionTimestamp() == nil && protect.NewRules(nil).LosesData(nil, u) {
 		c.reportProtectedData(parent, sets.New[*composite]())
 	}
 }

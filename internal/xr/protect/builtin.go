@@ -37,10 +37,19 @@ var builtinKinds = sync.OnceValue(func() map[string][]string {
 
 func isBuiltin(obj *unstructured.Unstructured) bool {
 	kind := withoutScope(obj.GroupVersionKind().GroupKind())
+	if kind == (schema.GroupKind{Group: "apps", Kind: "StatefulSet"}) && !hasClaimTemplates(obj) {
+		return false
+	}
 	if kinds, isNamed := builtinKinds()[kind.Group]; isNamed {
 		return slices.Contains(kinds, kind.Kind)
 	}
 	return IsManaged(obj) && slices.ContainsFunc(dataSuffixes, func(suffix string) bool { return strings.HasSuffix(kind.Kind, suffix) })
+}
+
+func hasClaimTemplates(statefulSet *unstructured.Unstructured) bool {
+	value, _, _ := unstructured.NestedFieldNoCopy(statefulSet.Object, "spec", "volumeClaimTemplates")
+	templates, _ := value.([]any)
+	return len(templates) > 0
 }
 
 // KnowsProvider reports whether the built-in list covers the provider that defines an API group. The

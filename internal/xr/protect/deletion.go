@@ -73,29 +73,30 @@ func (r *Rules) DataOf(parent *unstructured.Unstructured, resources []*unstructu
 	return xr.ProtectedData{Count: min(data.Count, maxCount), Resources: data.Resources[:min(len(data.Resources), maxNamedResources)]}
 }
 
-// LosesData reports whether deleting an XR destroys its resource, and that resource is protected.
+// LosesData reports whether a resource counts as protected data for the deletion of its XR, claim
+// or namespace. An MR that orphans counts too, because its logins would go. parent may be nil.
 func (r *Rules) LosesData(parent, resource *unstructured.Unstructured) bool {
 	return r.losesData(newParent(parent), resource)
 }
 
 // A parentXR has what is read once for all resources of an XR.
 type parentXR struct {
-	object      *unstructured.Unstructured
-	composition string
-	hold        *xr.Hold
+	object *unstructured.Unstructured
+	hold   *xr.Hold
 }
 
 func newParent(obj *unstructured.Unstructured) parentXR {
-	x := xr.Of(obj)
-	return parentXR{obj, xr.CompositionOf(x.CompositionRevisionRef()), x.OwnHold()}
+	if obj == nil {
+		return parentXR{}
+	}
+	return parentXR{obj, xr.Of(obj).OwnHold()}
 }
 
-// losesData follows the XR's hold, which also knows a resource's former Composition, name and kind.
+// losesData follows the XR's hold, which also knows a resource's former name and kind.
 func (r *Rules) losesData(parent parentXR, obj *unstructured.Unstructured) bool {
 	name := obj.GetAnnotations()[v1.AnnotationCompositionResourceName]
-	class := r.Classify(Subject{Object: obj, XR: parent.object, Composition: parent.composition, ResourceName: name})
-	isProtected := class == Protected || parent.hold.Resource(obj.GetUID()).Reason == xr.HoldProtected
-	return isProtected && !OrphansWithXR(obj)
+	class := r.Classify(Subject{Object: obj, XR: parent.object, ResourceName: name})
+	return class == Protected || class != Exempt && parent.hold.Resource(obj.GetUID()).Reason == xr.HoldProtected
 }
 
 // OrphansWithXR is like Orphans for the deletion of an MR's XR, which first orphans the twins that a hold

@@ -19,7 +19,8 @@ import (
 
 const (
 	database    = "kind: Database, spec: {forProvider: {}, managementPolicies: ['*']}"
-	orphaning   = "kind: Database, spec: {forProvider: {}, managementPolicies: [Observe]}"
+	orphaning   = "kind: Database, spec: {forProvider: {}, managementPolicies: [Observe, Create]}"
+	observing   = "kind: Database, spec: {forProvider: {}, managementPolicies: [Observe]}"
 	role        = "kind: Role, spec: {forProvider: {}, managementPolicies: ['*']}"
 	withData    = "kind: App, spec: {crossplane: {resourceRefs: [{name: a}]}}, status: {crosswatch: {protectedData: {count: 4, resources: [A/a, A/b, A/c]}}}"
 	ofRoot      = "ownerReferences: [{uid: root, controller: true}]"
@@ -54,17 +55,18 @@ func TestDataOfCountsWhatTheDeletionOfAnXRDestroys(t *testing.T) {
 		stored(t, "confirmed", database, ofRoot, confirmed),
 		stored(t, "replaced", role, ofRoot),
 		stored(t, "nested", withData, ofRoot),
+		stored(t, "orphaning", orphaning, ofRoot),
+		stored(t, "twin", database, ofRoot, pausedTwin),
 
 		stored(t, "db", database, ofRoot),
 		stored(t, "role", role, ofRoot),
-		stored(t, "orphaning", orphaning, ofRoot),
-		stored(t, "orphaning", database, ofRoot), // an older version
-		stored(t, "twin", database, ofRoot, pausedTwin),
+		stored(t, "observing", observing, ofRoot),
+		stored(t, "observing", database, ofRoot), // an older version
 		stored(t, "foreign", database),
 		stored(t, "terminating", database, ofRoot, terminating),
 		stored(t, "root", withData, ofRoot),
 	})
-	if diff := cmp.Diff(xr.ProtectedData{Count: 7, Resources: []string{"A/a", "A/b", "A/c"}}, got); diff != "" {
+	if diff := cmp.Diff(xr.ProtectedData{Count: 9, Resources: []string{"A/a", "A/b", "A/c"}}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -122,6 +123,12 @@ func wasNeverCreated(obj *unstructured.Unstructured) bool {
 	}
 	annotations := obj.GetAnnotations()
 	return annotations["crossplane.io/external-create-failed"] != "" && annotations["crossplane.io/external-create-succeeded"] == ""
+}
+
+// IsObserver reports whether obj is an MR that only observes. It is false if a prune has set those
+// policies to orphan the MR, and has recorded the former ones as a JSON object.
+func IsObserver(obj *unstructured.Unstructured) bool {
+	return IsManaged(obj) && onlyObserves(obj) && !strings.HasPrefix(obj.GetAnnotations()[v1.AnnotationPausedByHold], "{")
 }
 
 // ExternalIdentity returns an opaque value that is equal for MRs that may manage the same external

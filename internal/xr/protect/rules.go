@@ -31,16 +31,18 @@ const (
 	Protected
 )
 
-// Subject is a composed resource to classify. An unknown value matches the pattern of every protect
-// rule and of no exemption.
+// Subject is a composed resource to classify.
 type Subject struct {
 	// Object is the live object. It must not be nil.
 	Object *unstructured.Unstructured
-	// XR is the XR that composed the object. If it is nil, the namespace is unknown.
+	// XR is the XR that composed the object. If it is nil, the object's own namespace or claim
+	// label names the tenant.
 	XR *unstructured.Unstructured
-	// Composition names the Composition of the object's XR, and ResourceName is the object's key in
-	// the desired state. An empty value is unknown.
-	Composition, ResourceName string
+	// ResourceName is the object's key in the desired state. If it is empty, it matches the
+	// pattern of every protect rule and of no exemption.
+	ResourceName string
+	// ForAddress is true to classify a change of an MR's address, and not a deletion.
+	ForAddress bool
 }
 
 // Rules combines the built-in list with ProtectionPolicies. A nil *Rules is the built-in list.
@@ -66,15 +68,17 @@ func NewRules(policies []v1alpha1.ProtectionPolicy) *Rules {
 
 // Classify returns the class of a resource. Protect rules override exemptions, which override the
 // built-in list. A provider-kubernetes Object has the kind and labels of its manifest in addition to
-// its own. Whether an MR would be orphaned does not matter.
+// its own. The built-in list covers an MR that orphans, but not one that only observes.
 func (r *Rules) Classify(s Subject) Class {
 	c := candidate{Subject: s}
 	class := Unprotected
+	observes := false
 	for obj := s.Object; obj != nil; obj = manifest(obj) {
 		kind := obj.GroupVersionKind().GroupKind()
 		c.kinds = append(c.kinds, kind)
 		c.labels = labels.Merge(obj.GetLabels(), c.labels)
-		if isBuiltin(obj) {
+		observes = observes || IsObserver(obj)
+		if isBuiltin(obj) && (s.ForAddress || !observes) {
 			class = Protected
 		}
 	}
@@ -120,9 +124,8 @@ func compile(specs []v1alpha1.ProtectionRule) []rule {
 func (r rule) matches(c candidate, ifUnknown bool) bool {
 	return (len(r.Kinds) == 0 || slices.ContainsFunc(c.kinds, r.matchesKind)) &&
 		r.labels.Matches(c.labels) &&
-		matchesName(r.Composition, c.Composition, ifUnknown) &&
 		matchesName(r.ResourceName, c.ResourceName, ifUnknown) &&
-		r.matchesNamespace(c.Subject, ifUnknown) &&
+		r.matchesNamespace(c.Subject) &&
 		(!r.ManagedResources || IsManaged(c.Object))
 }
 
@@ -133,15 +136,12 @@ func (r rule) matchesKind(kind schema.GroupKind) bool {
 }
 
 // matchesNamespace uses nothing that a tenant can write. The claim label counts only on a
-// cluster-scoped XR, where the operator overwrites the values of the claim and of the pipeline.
-func (r rule) matchesNamespace(s Subject, ifUnknown bool) bool {
-	switch {
-	case len(r.Namespaces) == 0:
+// cluster-scoped object, where the operator overwrites the values of the claim and of the pipeline.
+func (r rule) matchesNamespace(s Subject) bool {
+	if len(r.Namespaces) == 0 {
 		return true
-	case s.XR == nil:
-		return ifUnknown
 	}
-	namespace := cmp.Or(v1.TenantOf(s.XR), s.Object.GetNamespace())
+	namespace := cmp.Or(v1.TenantOf(cmp.Or(s.XR, s.Object)), s.Object.GetNamespace())
 	return namespace != "" && slices.ContainsFunc(r.Namespaces, func(pattern string) bool { return matchesPattern(pattern, namespace) })
 }
 
@@ -186,7 +186,7 @@ func validateRules(rules []v1alpha1.ProtectionRule, list *field.Path) field.Erro
 		r, path := &rules[i], list.Index(i)
 		switch {
 		case isEmpty(r):
-			errs = append(errs, field.Required(path, "must have kinds, selector, namespaces, composition, resourceName or managedResources"))
+			errs = append(errs, field.Required(path, "must have kinds, selector, namespaces, resourceName or managedResources"))
 		case r.Selector != nil && !hasRequirements(r.Selector):
 			errs = append(errs, field.Required(path.Child("selector"), "must have a label or an expression"))
 		}
@@ -201,7 +201,7 @@ func validateRules(rules []v1alpha1.ProtectionRule, list *field.Path) field.Erro
 }
 
 func isEmpty(r *v1alpha1.ProtectionRule) bool {
-	return len(r.Kinds)+len(r.Namespaces) == 0 && !hasRequirements(r.Selector) && r.Composition == "" && r.ResourceName == "" && !r.ManagedResources
+	return len(r.Kinds)+len(r.Namespaces) == 0 && !hasRequirements(r.Selector) && r.ResourceName == "" && !r.ManagedResources
 }
 
 func hasRequirements(s *metav1.LabelSelector) bool {

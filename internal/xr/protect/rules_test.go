@@ -23,6 +23,8 @@ const (
 	namespacedObject = "apiVersion: kubernetes.m.crossplane.io/v1alpha1, kind: Object"
 	volume           = "apiVersion: v1, kind: PersistentVolumeClaim"
 	secret           = "apiVersion: v1, kind: Secret"
+	statefulSet      = "apiVersion: apps/v1, kind: StatefulSet, spec: {volumeClaimTemplates: "
+	observer         = bucket + ", spec: {forProvider: {}, managementPolicies: [Observe]}"
 	managedSpec      = ", spec: {forProvider: {}}"
 )
 
@@ -76,6 +78,11 @@ func TestBuiltInClasses(t *testing.T) {
 	t.Parallel()
 	for want, objects := range map[Class][]string{
 		Protected: {
+			statefulSet + "[{}]}", wrap(wrapper, statefulSet+"[{}]}"),
+			"apiVersion: topic.kafka.m.crossplane.io/v1alpha1, kind: Topic",
+			"apiVersion: realm.keycloak.m.crossplane.io/v1alpha1, kind: Realm",
+			"apiVersion: projects.gitlab.crossplane.io/v1alpha1, kind: Project",
+			observer + ", metadata: {annotations: {crosswatch.io/paused-by-hold: '{}'}}",
 			bucket, namespacedBucket, volume,
 			bucket + ", spec: {forProvider: {}, deletionPolicy: Orphan}",
 			"apiVersion: azure.m.upbound.io/v1beta1, kind: ResourceGroup",
@@ -95,6 +102,10 @@ func TestBuiltInClasses(t *testing.T) {
 			wrap(wrapper, "apiVersion: example.org/v1, kind: Database"+managedSpec),
 		},
 		Unprotected: {
+			statefulSet + "[]}", observer, wrap(wrapper, observer),
+			wrapper + ", spec: {managementPolicies: [Observe], forProvider: {manifest: {" + volume + "}}}",
+			"apiVersion: rds.aws.m.upbound.io/v1beta1, kind: ClusterInstance" + managedSpec,
+			"apiVersion: sns.aws.upbound.io/v1beta1, kind: Topic" + managedSpec,
 			secret, bucket + "PublicAccessBlock", wrap(wrapper, secret), "apiVersion: example.org/v1, kind: ProviderConfig",
 			"apiVersion: storage.example.org/v1, kind: BucketPolicy" + managedSpec,
 			"apiVersion: example.org/v1, kind: Database, spec: {forProvider: {}, crossplane: {}}",
@@ -153,10 +164,10 @@ func TestRulesSelectResources(t *testing.T) {
 		{`selector: {matchLabels: {env: prod}}`, secret, false},
 		{`selector: {matchLabels: {env: prod}}`, wrap(wrapper, secret+labeled), true},
 		{`selector: {matchExpressions: [{key: env, operator: DoesNotExist}]}`, wrap(wrapper+labeled, secret), false},
-		{`composition: app, resourceName: "db*[0]"`, secret, true},
-		{`composition: app, resourceName: db`, secret, false},
-		{`composition: "app*p"`, secret, false},
-		{`composition: "a*x*p"`, secret, false},
+		{`namespaces: [team-a], resourceName: "db*[0]"`, secret, true},
+		{`namespaces: [team-a], resourceName: db`, secret, false},
+		{`resourceName: "db/users[0]*]"`, secret, false},
+		{`resourceName: "d*x*]"`, secret, false},
 		{`managedResources: true`, wrap(wrapper, secret), true},
 		{`managedResources: true`, secret, false},
 		{`selector: {}`, secret, false},
@@ -167,7 +178,7 @@ func TestRulesSelectResources(t *testing.T) {
 				want = Unprotected
 			}
 			rules := rulesOf(t, "spec: {"+list+": [{"+tc.rule+"}]}")
-			if got := rules.Classify(Subject{object(t, tc.object), object(t, "metadata: {namespace: team-a}"), "app", "db/users[0]"}); got != want {
+			if got := rules.Classify(Subject{Object: object(t, tc.object), XR: object(t, "metadata: {namespace: team-a}"), ResourceName: "db/users[0]"}); got != want {
 				t.Errorf("%s {%s} on %s: got class %d, want %d", list, tc.rule, tc.object, got, want)
 			}
 		}
@@ -221,10 +232,6 @@ func TestPoliciesFailSafe(t *testing.T) {
 		{"other policies still exempt", []string{"spec: {protect: [{}]}", exempt}, Exempt},
 		{"an invalid selector protects", []string{"spec: {protect: [{" + invalid + "}]}"}, Protected},
 		{"other fields limit an invalid selector", []string{"spec: {protect: [{resourceName: web, " + invalid + "}]}"}, Unprotected},
-		{"an unknown namespace is protected", []string{"spec: {protect: [{namespaces: [prod]}]}"}, Protected},
-		{"an unknown namespace is not exempt", []string{`spec: {exempt: [{namespaces: ["*"]}]}`}, Unprotected},
-		{"an unknown Composition is protected", []string{"spec: {protect: [{composition: app}]}"}, Protected},
-		{"an unknown Composition is not exempt", []string{"spec: {exempt: [{composition: app}]}"}, Unprotected},
 	} {
 		if got := rulesOf(t, tc.policies...).Classify(Subject{Object: object(t, secret), ResourceName: "db"}); got != tc.want {
 			t.Errorf("%s: got class %d, want %d", tc.name, got, tc.want)
@@ -236,13 +243,34 @@ func TestValidateNamesTheField(t *testing.T) {
 	t.Parallel()
 	for _, tc := range [][2]string{
 		{"", "spec"},
-		{"protect: [{composition: a}, {}]", "spec.protect[1]"},
-		{"exempt: [{composition: a, selector: {}}]", "spec.exempt[0].selector"},
+		{"protect: [{resourceName: a}, {}]", "spec.protect[1]"},
+		{"exempt: [{resourceName: a, selector: {}}]", "spec.exempt[0].selector"},
 		{"exempt: [{kinds: [{group: a}]}]", "spec.exempt[0].kinds[0].kind"},
 		{"exempt: [{selector: {matchExpressions: [{key: a, operator: In}]}}]", "spec.exempt[0].selector.matchExpressions[0].values"},
 	} {
 		if errs := Validate(decode[*v1alpha1.ProtectionPolicySpec](t, tc[0])); len(errs) != 1 || errs[0].Field != tc[1] {
 			t.Errorf("%s: got %v, want one error for %s", tc[0], errs, tc[1])
+		}
+	}
+}
+
+func TestObserverIsProtectedOnlyByARuleOrForItsAddress(t *testing.T) {
+	t.Parallel()
+	if got := rulesOf(t, "spec: {protect: [{managedResources: true}]}").Classify(Subject{Object: object(t, observer)}); got != Protected {
+		t.Errorf("with a rule: got class %d, want %d", got, Protected)
+	}
+	if got := rulesOf(t).Classify(Subject{Object: object(t, observer), ForAddress: true}); got != Protected {
+		t.Errorf("for its address: got class %d, want %d", got, Protected)
+	}
+}
+
+func TestObjectWithoutAnXRNamesItsTenant(t *testing.T) {
+	t.Parallel()
+	const label = "labels: {crossplane.io/claim-namespace: preview}"
+	rules := rulesOf(t, "spec: {exempt: [{namespaces: [preview]}]}")
+	for metadata, want := range map[string]Class{"": Protected, label: Exempt, "namespace: preview": Exempt, "namespace: prod, " + label: Protected} {
+		if got := rules.Classify(Subject{Object: object(t, bucket+", metadata: {"+metadata+"}")}); got != want {
+			t.Errorf("{%s}: got class %d, want %d", metadata, got, want)
 		}
 	}
 }

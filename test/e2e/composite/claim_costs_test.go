@@ -26,7 +26,7 @@ func TestClaimsAtRestMakeNoRequests(t *testing.T) {
 	env := newClaimEnv(t)
 	resyncOften := func(o *app.Options, _ *rest.Config) { o.SyncInterval = 2 * time.Second }
 	env.restartOperator(resyncOften, framework.ExactCounts)
-	env.ProtectComposition(databaseXRD().Name)
+	env.ProtectNamespace(env.Namespace)
 	claims := make([]*unstructured.Unstructured, count)
 	env.Concurrently(count, func(i int) error {
 		claims[i] = env.Object(env.Kind, "db-"+strconv.Itoa(i))

@@ -35,7 +35,7 @@ func (env *deletionEnv) waitHeld(want int) {
 func TestHoldOutlastsFunctionUpgradeAndRestart(t *testing.T) {
 	const total = 5
 	env := newDeletionEnv(t, framework.PartsFunction, func(o *app.Options, _ *rest.Config) { o.DeletionGracePeriod = time.Second })
-	env.ProtectComposition(env.composition.Name)
+	env.ProtectNamespace(env.Namespace)
 	xrs := env.createXRs(total, 1)
 
 	t.Log("Upgrade to a function that returns nothing")

@@ -34,7 +34,7 @@ func TestDiffPredictsTheDenialsOfAdmission(t *testing.T) {
 		xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "VaultClaim", Plural: "vaultclaims"}
 	})
 	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: crosswatch.io/v1alpha1, kind: ProtectionPolicy, metadata: {name: %s},
-  spec: {protect: [{composition: %[1]s}]}}`, env.Namespace)})
+  spec: {protect: [{namespaces: [%[1]s]}]}}`, env.Namespace)})
 	claim := env.Object(env.kind.GroupVersion().WithKind("VaultClaim"), "keys")
 	claim.Object["spec"] = map[string]any{"flagship": "a"}
 	env.WaitCondition(framework.XRD("Vault", v1.ScopeLegacyCluster, framework.OpenSchema), "Offered", "True", "WatchingCompositeResourceClaim")

@@ -115,7 +115,7 @@ func TestDiffShowsWhatPresentRevisionsLoseToASharedInput(t *testing.T) {
 
 	protection := env.Object(schema.FromAPIVersionAndKind(v1alpha1.GroupVersion.String(), "ProtectionPolicy"), env.Namespace)
 	protection.SetNamespace("")
-	protection.Object["spec"] = env.ParseYAML("{protect: [{composition: %s}]}", ungoverned)
+	protection.Object["spec"] = env.ParseYAML("{protect: [{namespaces: [%s], kinds: [{group: '*', kind: Gadget}], selector: {matchLabels: {crossplane.io/composite: outer}}}]}", env.Namespace)
 	env.Create(protection)
 	t.Cleanup(func() { env.Delete(protection) })
 	expect("flat-role Destroys[] true, inner-role Destroys[Protected] true", blue, parts("disk", "disk role"))

@@ -307,10 +307,10 @@ func TestRolloutCommandsExplainConsumers(t *testing.T) {
 		return rsp, nil
 	})
 	env.createHealthy(env.kind, "a", "")
-	raft := env.createHealthy(consumers, "r", "")
+	env.createHealthy(consumers, "r", "")
 	env.Create(&v1alpha1.ProtectionPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: env.Namespace},
-		Spec:       v1alpha1.ProtectionPolicySpec{Protect: []v1alpha1.ProtectionRule{{Composition: env.Field(raft, "spec", "crossplane", "compositionRef", "name").(string)}}},
+		Spec:       v1alpha1.ProtectionPolicySpec{Protect: []v1alpha1.ProtectionRule{{Namespaces: []string{env.Namespace}, ResourceName: "rope"}}},
 	})
 	env.govern("{count: 1, soak: 1h}")
 

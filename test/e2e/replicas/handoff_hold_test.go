@@ -40,7 +40,8 @@ func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
 		}
 		return rsp, nil
 	})
-	env.ProtectComposition(env.CreateComposition(kind, framework.Step("vault", nil)).Name)
+	env.CreateComposition(kind, framework.Step("vault", nil))
+	env.ProtectNamespace(env.Namespace)
 	claim := env.CreateXR(kind.GroupVersion().WithKind("VaultClaim"), "claim", nil)
 	env.WaitReady(claim)
 	propagate := func(value string) {

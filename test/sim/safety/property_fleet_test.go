@@ -114,9 +114,9 @@ func newFleet(env *framework.Env, seed uint64, restarts *restarts, revocations *
 	f.Create(consumer)
 	f.Create(&watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}, Spec: watchv1alpha1.ProtectionPolicySpec{
 		Protect: []watchv1alpha1.ProtectionRule{
-			{Composition: f.composition.Name, ResourceName: "index"},
-			{Composition: f.composition.Name, ResourceName: "queue"},
-			{Composition: consumer.Name, ResourceName: "record"},
+			{Namespaces: []string{f.Namespace}, ResourceName: "index"},
+			{Namespaces: []string{f.Namespace}, ResourceName: "queue"},
+			{Namespaces: []string{f.Namespace}, ResourceName: "record"},
 		},
 	}})
 	f.policy = &watchv1alpha1.RolloutPolicy{Spec: watchv1alpha1.RolloutPolicySpec{

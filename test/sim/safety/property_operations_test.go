@@ -151,7 +151,7 @@ func (m *model) exempt() {
 	m.T.Log(" ", s.name)
 	s.exempt = true
 	policy := &watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: s.name + "-" + m.Namespace}}
-	policy.Spec.Exempt = []watchv1alpha1.ProtectionRule{{Composition: s.level.composition.Name, ResourceName: s.name + "-*"}}
+	policy.Spec.Exempt = []watchv1alpha1.ProtectionRule{{Namespaces: []string{m.Namespace}, ResourceName: s.name + "-*"}}
 	m.Create(policy)
 }
 

@@ -74,7 +74,7 @@ func (p *platform) install() {
 	p.composition = p.newComposition(p.parentKind, p.parentScript("good"))
 	p.Create(p.composition.DeepCopy())
 	p.Create(&watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace}, Spec: watchv1alpha1.ProtectionPolicySpec{
-		Protect: []watchv1alpha1.ProtectionRule{{Composition: p.composition.Name, ResourceName: "admin"}},
+		Protect: []watchv1alpha1.ProtectionRule{{Namespaces: []string{p.Namespace}, ResourceName: "admin"}},
 	}})
 	p.Create(p.xrd.DeepCopy())
 	scenario.CreateSource(p.Env, p.item)

@@ -65,7 +65,7 @@ func TestPolicyForAGroupProtectsItsNamespacedForm(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "0s")
 		env.Create(&watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace}, Spec: watchv1alpha1.ProtectionPolicySpec{
 			Protect: []watchv1alpha1.ProtectionRule{{
-				Kinds: []watchv1alpha1.KindPattern{watchv1alpha1.KindPattern(buckettest.ClusterCacheKind.GroupKind())}, Composition: env.Composition.Name,
+				Kinds: []watchv1alpha1.KindPattern{watchv1alpha1.KindPattern(buckettest.ClusterCacheKind.GroupKind())}, Namespaces: []string{env.Namespace},
 			}},
 		}})
 		x := env.Start(map[string]any{"cache": env.Cache("cache")}, "cache")

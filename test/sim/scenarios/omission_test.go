@@ -254,7 +254,7 @@ func TestProtectionPolicyAddsAndExemptsAndItsDeletionReleasesNothing(t *testing.
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "0s")
 		rules := func(resourceName string) []watchv1alpha1.ProtectionRule {
-			return []watchv1alpha1.ProtectionRule{{Composition: env.Composition.Name, ResourceName: resourceName}}
+			return []watchv1alpha1.ProtectionRule{{Namespaces: []string{env.Namespace}, ResourceName: resourceName}}
 		}
 		create := func(name string, spec watchv1alpha1.ProtectionPolicySpec) client.Object {
 			policy := &watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: name + "-" + env.Namespace}, Spec: spec}

@@ -19,13 +19,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	xrview "github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
-	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -334,32 +331,6 @@ func TestOrphanedResourcesSurviveConcurrentUpdates(t *testing.T) {
 			if got := env.Get(env.Object(framework.GadgetKind, name)); got.GetUID() != uid || len(got.GetOwnerReferences()) > 0 {
 				t.Errorf("%s has UID %q and owners %v, want UID %q and no owner", name, got.GetUID(), got.GetOwnerReferences(), uid)
 			}
-		}
-	})
-}
-
-func TestSwitchingCompositionsDoesNotEvadeTheRuleForTheFormerOne(t *testing.T) {
-	framework.Scenario(t, func(t *testing.T) {
-		env := framework.Parallel(t)
-		p := buckettest.Start(env)
-		right := env.Compose(framework.AppKind, "right", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-			rsp := respond.To(req)
-			respond.Desire(rsp, "cache", p.Manifest(buckettest.CacheKind, "", "cache", nil), fnv1.Ready_READY_TRUE)
-			return rsp, nil
-		})
-		wrong := env.Compose(framework.AppKind, "wrong", scenario.Reporting(nil))
-		env.ProtectComposition(right)
-		env.Create(&v1alpha1.ProtectionPolicy{
-			ObjectMeta: metav1.ObjectMeta{Name: wrong}, Spec: v1alpha1.ProtectionPolicySpec{Exempt: []v1alpha1.ProtectionRule{{Composition: wrong}}},
-		})
-		xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(right))
-		p.Write("cache", "rows")
-
-		env.MergePatch(xr, `{"spec":{"crossplane":{"compositionRef":{"name":%q}}}}`, wrong)
-		id := env.WaitHold(xr).ID
-		env.Reconcile(xr)
-		if now, data := env.WaitHold(xr).ID, p.Read("cache"); now != id || data != "rows" {
-			t.Errorf("got hold %q and data %q, want hold %q and the rows", now, data, id)
 		}
 	})
 }

@@ -173,7 +173,7 @@ func TestMovedResourceFollowsTheInputsOfARejectedRun(t *testing.T) {
 func TestChangedExternalNameOfAnExemptResourceRecordsAWarning(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := newMoveEnv(t)
-		exempt(env.Env, env.Namespace)
+		exempt(env.Env, "*")
 		env.Release(movetest.Bucket("db", "other")+movetest.Password("db-password"), "")
 		env.Eventually("the warning", func() (bool, string) {
 			events := strings.Join(env.EventsFor(env.XR), "\n")

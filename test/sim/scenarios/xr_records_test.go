@@ -32,7 +32,7 @@ func TestXRListsNestedDeletionsAndHidesThemFromItsPipeline(t *testing.T) {
 		claimed.Name = env.Namespace
 		rollouttest.ShortenGracePeriod(claimed)
 		env.Create(claimed)
-		exempt(env.Env.Env, claimed.Name) // The replica is omitted together with the data.
+		exempt(env.Env.Env, "replica") // The replica is omitted together with the data.
 		const small = `small: "{{xr "spec.small"}}"`
 		parent := env.DefineTemplate("parent", "{{uncached}}", releasetest.NestedLine(env.DefineTemplate("inner", releasetest.LineIf(isLarge, releasetest.DataLine)), small),
 			fmt.Sprintf("claim: {apiVersion: %s, kind: Team, metadata: {name: team}, spec: {compositionRef: {name: %s}, %s}}", framework.TeamKind.GroupVersion(), claimed.Name, small),

@@ -21,11 +21,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
-// exempt exempts all resources of a Composition.
-func exempt(env *framework.Env, composition string) {
+// exempt exempts the resources in the test's namespace whose resource names match the pattern.
+func exempt(env *framework.Env, pattern string) {
 	env.T.Helper()
-	policy := &v1alpha1.ProtectionPolicy{Spec: v1alpha1.ProtectionPolicySpec{Exempt: []v1alpha1.ProtectionRule{{Composition: composition}}}}
-	policy.Name = composition
+	policy := &v1alpha1.ProtectionPolicy{Spec: v1alpha1.ProtectionPolicySpec{Exempt: []v1alpha1.ProtectionRule{{Namespaces: []string{env.Namespace}, ResourceName: pattern}}}}
+	policy.Name = env.Namespace
 	env.Create(policy)
 }
 
@@ -87,22 +87,6 @@ func TestExternalNameChangesOnlyWhereNoDataIsAbandoned(t *testing.T) {
 	})
 }
 
-func TestFormerCompositionStillProtectsAnExternalName(t *testing.T) {
-	framework.Scenario(t, func(t *testing.T) {
-		env := holdtest.New(t, framework.AppKind, "0s")
-		env.ProtectComposition(env.Composition.Name)
-		other := env.AddComposition(framework.AppKind, env.Namespace+"-other", env.Composition.Spec.Pipeline...)
-		x := env.Start(map[string]any{"renamed": env.Cache("old"), "omitted": env.Cache("kept")}, "old", "kept")
-
-		spec := framework.ComposedBy(other)
-		spec["resources"] = map[string]any{"renamed": env.Cache("new"), "omitted": env.Cache("")}
-		env.SetSpecFields(x, spec)
-		env.WaitSyncError(x, `from "old" to "new"`)
-		env.ExpectExternalName(x, env.Managed("renamed"), "old")
-		env.ExpectExternalName(x, env.Managed("omitted"), "kept")
-	})
-}
-
 func TestRolloutHaltsOnAChangedExternalNameAndWaitsForADestructiveUpdate(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.BucketKind)
@@ -130,7 +114,7 @@ func TestRolloutHaltsOnAChangedExternalNameAndWaitsForADestructiveUpdate(t *test
 func TestUpdateThatStopsOrphaningWaitsForTheGracePeriod(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "1h")
-		env.ProtectComposition(env.Namespace + "-unused") // The confirmation compares the policies.
+		env.ProtectNamespace(env.Namespace + "-unused") // The confirmation compares the policies.
 		const orphans = "{managementPolicies: [Observe, Create, Update], forProvider: {size: small}}"
 		x := env.Start(map[string]any{"set": env.ManagedWith("set", orphans), "removed": env.ManagedWith("removed", orphans)}, "set", "removed")
 		buckets := []*unstructured.Unstructured{env.Managed("set"), env.Managed("removed")}
