@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // holds reports whether the XR would keep an undesired object.
@@ -19,17 +21,23 @@ func (b *Sandbox) holds(uid types.UID) bool {
 	return b.deletions != nil && slices.ContainsFunc(b.deletions.Verdicts, func(v deletion.Verdict) bool { return v.IsHeld() && v.Resources[0].UID == uid })
 }
 
+// twinFor describes an object that the XR would write.
+func (b *Sandbox) twinFor(c change) deletion.Twin {
+	name := c.after.GetAnnotations()[v1.AnnotationCompositionResourceName]
+	class := b.rules.Classify(protect.Subject{Object: c.after, XR: b.Object, ResourceName: name, ForAddress: true})
+	return deletion.Twin{External: protect.ExternalAfter(c.before, c.after), Name: xr.IDOf(c.after).String(), Kept: class == protect.Protected}
+}
+
 // addVerdicts adds the holds and effects to the deletions of a finished walk. It repeats each decision,
 // as the XR would before the deletion is due, because the XRs that were previewed later can import a
 // resource or hold one.
 func (w *walk) addVerdicts() {
-	written := sets.New(w.external...)
 	w.shareOmissions()
 	decided := map[objectKey]ResourceChange{}
 	for i := range w.results {
 		r := &w.results[i]
 		if len(r.facts.Candidates) > 0 {
-			r.facts.Remaining = written.Union(r.facts.Remaining)
+			r.facts.Remaining.Add(w.twins...)
 			r.decide(decided)
 		}
 		for j := range r.Changes {

@@ -28,7 +28,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // maxTreeSize bounds the memory for a Composition that recursively composes several XRs.
@@ -64,8 +63,8 @@ type walk struct {
 	secrets  *redact.Redactor
 	visited  sets.Set[objectKey]
 	results  []xrResult
-	// external identifies the external resources of the managed resources that the tree would write.
-	external []string
+	// twins has the managed resources that the tree would write.
+	twins []deletion.Twin
 	// revisions holds the revisions that XRs must use.
 	revisions map[objectKey]string
 }
@@ -258,7 +257,7 @@ func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed [
 			w.visited.Delete(key) // It may replace a deleted XR.
 		}
 		if c.after != nil && box.Object != nil {
-			w.external = append(w.external, protect.ExternalIdentity(c.after))
+			w.twins = append(w.twins, box.twinFor(c))
 		}
 		if key != box.key {
 			w.overlay[key], changed = c, append(changed, key)

@@ -60,8 +60,8 @@ type HeldResource struct {
 	Below types.UID `json:"below,omitempty"`
 	// Reason is empty for an object that stays only because of another one above, below or beside it.
 	Reason HoldReason `json:"reason,omitempty"`
-	// Shared is true if a remaining managed resource has the same external resource.
-	Shared bool `json:"shared,omitempty"`
+	// SharedWith names a managed resource that may have the same external resource, as "Kind/name".
+	SharedWith string `json:"sharedWith,omitempty"`
 	// Replaced is true if an object of another kind took over the resource name, and may manage the same data.
 	Replaced bool   `json:"replaced,omitempty"`
 	Effect   Effect `json:"effect"`
@@ -73,7 +73,9 @@ type HoldReason string
 // The HoldReasons, in order of precedence.
 const (
 	HoldProtected HoldReason = "Protected"
-	HoldShared    HoldReason = "Shared"
+	// HoldReplaced applies to an object without data whose resource name now desires another kind.
+	HoldReplaced HoldReason = "Replaced"
+	HoldShared   HoldReason = "Shared"
 	// HoldTogether applies to a resource that was omitted together with a protected one.
 	HoldTogether HoldReason = "Together"
 )
@@ -128,10 +130,15 @@ func SetHolds(status map[string]any, holds []Hold) {
 // Lists reports whether the Hold, which may be nil, includes the object.
 func (h *Hold) Lists(uid types.UID) bool { return h.Resource(uid).UID != "" }
 
+// HasShared reports whether a member of the Hold may share its external resource.
+func (h *Hold) HasShared() bool {
+	return slices.ContainsFunc(h.Resources, func(r HeldResource) bool { return r.SharedWith != "" })
+}
+
 // HasSuccessors reports whether a desired resource may use what a member of the Hold manages. Destroying
 // any member, such as a replaced grant, can then harm that resource.
 func (h *Hold) HasSuccessors() bool {
-	return slices.ContainsFunc(h.Resources, func(r HeldResource) bool { return r.Shared || r.Replaced })
+	return slices.ContainsFunc(h.Resources, func(r HeldResource) bool { return r.SharedWith != "" || r.Replaced })
 }
 
 // Resource returns the object's entry in the Hold, which may be nil, or the zero value.

@@ -6,6 +6,7 @@
 package integration
 
 import (
+	"maps"
 	"strconv"
 	"strings"
 	"testing"
@@ -165,20 +166,30 @@ func TestProtectedDataIsCountedInEveryState(t *testing.T) {
 	}
 }
 
-func TestClaimThatOrphansItsDataNeedsNoConfirmation(t *testing.T) {
-	env := newConsentEnv(t, framework.XTeamKind)
-	withPolicy := func(policy string) map[string]any {
-		return map[string]any{"db": env.Provider.Manifest(buckettest.ClusterBucketKind, "", "db", map[string]any{"deletionPolicy": policy})}
+func TestDataThatOrphansStillDeniesTheDeletionOfItsXROrClaim(t *testing.T) {
+	t.Parallel()
+	for name, policy := range map[string]string{"XR": "managementPolicies: [Observe, Create, Update, LateInitialize]", "Claim": "deletionPolicy: Orphan"} {
+		t.Run(name, func(t *testing.T) {
+			env := newConsentEnv(t, rootKinds[name])
+			resources := env.stack()
+			maps.Copy(resources["db"].(map[string]any)["spec"].(map[string]any), env.ParseYAML("%s", policy))
+			x := env.StartWithLogins(resources, "reader")
+			db := env.Managed("db")
+			env.expectMentions(env.ExpectDeletionDenied(x), db.GetName())
+			env.ExpectDeletionDenied(env.xrOf(x))
+			env.WaitDeletionAllowed(db)
+			env.ExpectAccess("reader")
+		})
 	}
-	claim := env.Start(withPolicy("Delete"), "db")
-	db := env.Managed("db")
-	env.waitProtected(claim, 1)
-	env.Desire(claim, withPolicy("Orphan"))
-	env.waitProtected(claim, 0)
-	env.WaitDeletionAllowed(db)
-	env.Must(env.Client.Delete(t.Context(), claim))
-	env.Eventually("the managed resource to be deleted", env.Gone(db))
-	env.ExpectData("db")
+}
+
+func TestChangeOfKindWithoutDataDeniesNoDeletion(t *testing.T) {
+	env := newConsentEnv(t, framework.AppKind)
+	x := env.Start(env.ParseYAML("settings: {apiVersion: v1, kind: ConfigMap}"))
+	env.Desire(x, env.ParseYAML("settings: {apiVersion: v1, kind: Secret}"))
+	env.WaitHeld(x, "settings Replaced Destroys")
+	env.Reconcile(x)
+	env.Must(env.Client.Delete(t.Context(), x))
 }
 
 func TestUnconfirmedDeletionOfAComposedResourceIsDenied(t *testing.T) {
@@ -202,7 +213,7 @@ func TestUnconfirmedDeletionOfAComposedResourceIsDenied(t *testing.T) {
 	resources["renamed"] = resources["cache"]
 	delete(resources, "cache")
 	env.Desire(x, resources)
-	env.WaitHeld(x, "cache Shared Orphans")
+	env.WaitHeld(x, "cache Shared Destroys")
 	env.expectMentions(env.ExpectDeletionDenied(cache), "--orphan")
 	env.ExpectData("db", "cache")
 	env.ExpectAccess("reader")

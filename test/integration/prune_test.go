@@ -132,7 +132,7 @@ func TestPruneOfRenamedNestedXRKeepsImportedData(t *testing.T) {
 	env.WaitCondition(app, "DeletionsHeld", "True", "ResourcesShared")
 	uid := env.WaitUID(successor)
 
-	env.run("prune app/shop --yes", 0, "shared with another managed resource", "destroys 0, orphans 1, deletes 1")
+	env.run("prune app/shop --yes", 0, "may be the same external resource as Bucket/imported", "destroys 0, orphans 1, deletes 1")
 	env.expectKept(1)
 	env.Eventually("the successor", env.Intact(successor, uid))
 }

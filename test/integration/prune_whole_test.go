@@ -210,8 +210,7 @@ func TestOrphaningAWholeXRResumesAfterACrashAtEveryWrite(t *testing.T) {
 			t.Fatalf("the command makes no progress on %q", env.atRisk())
 		}
 		env.expectIntact()
-		// The denial ends soon after the Bucket orphans.
-		if names := env.atRisk(); len(names) > 0 && (!slices.Contains(names, "Bucket/shop-db") || env.tryDelete() == nil) {
+		if names := env.atRisk(); len(names) > 0 && env.tryDelete() == nil {
 			t.Fatalf("after crash %d, admission allows a deletion that loses %q", crashes, names)
 		}
 	}
@@ -299,7 +298,8 @@ func TestInterruptedOrphaningOfAWholeXRLosesNothing(t *testing.T) {
 			env.expectIntact()
 		},
 		"deleted in the foreground": func(env *wholeEnv) {
-			env.Must(env.Client.Delete(env.T.Context(), env.root, client.PropagationPolicy(metav1.DeletePropagationForeground)))
+			env.waitDenied()
+			env.Must(env.DeleteConfirmed(env.root, client.PropagationPolicy(metav1.DeletePropagationForeground)))
 			env.expectRetired()
 		},
 	} {

@@ -26,6 +26,7 @@ func TestPruneOrphanKeepsAndListsEveryMemberUnderTheRoot(t *testing.T) {
 		fmt.Sprintf(`external name "db", held by App/storage (%s)`+"\n", env.Namespace),
 		fmt.Sprintf(`external name "reader", held by App/access (%s), omitted together with a protected resource`, env.Namespace),
 		fmt.Sprintf("have no owner now:\n  Secret/password (%s)\nThe XRs no longer manage", env.Namespace),
+		"with any access that they grant:\n  Login/", "first delete them with kubectl",
 		"Their connection Secrets stay", `"db", formerly Bucket/`, `"owner", formerly Login/`, `"reader", formerly Login/`, "Released 3 of 3 holds")
 	if strings.Count(out, "omitted together") != 3 {
 		t.Errorf("the output does not mark exactly the logins and the Secret:\n%s", out)

@@ -126,11 +126,12 @@ func (c *command) run(ctx context.Context, args []string) error {
 	if err := r.printResources(text); err != nil {
 		return err
 	}
+	if c.orphan {
+		r.printInForce(text)
+	}
 	c.warnOfRollouts(ctx, objects)
 	c.adviseOrphan(roots)
-	if c.orphan && len(roots) == 0 && strings.Contains(strings.Join(args, "/"), "/") {
-		fmt.Fprintln(c.ErrOut, "To delete the XR or claim itself and keep all of its data, add --all-resources.")
-	}
+	c.adviseAllResources(roots, args)
 	if len(roots) > 0 && !c.dryRun {
 		if err = c.ask(ctx, "prune these resources"); err == nil {
 			c.release(ctx, roots)
@@ -141,6 +142,12 @@ func (c *command) run(ctx context.Context, args []string) error {
 		err = errors.Join(err, cli.PrintStructured(c.Out, c.output, r))
 	}
 	return err
+}
+
+func (c *command) adviseAllResources(roots []*root, args []string) {
+	if c.orphan && len(roots) == 0 && strings.Contains(strings.Join(args, "/"), "/") {
+		fmt.Fprintln(c.ErrOut, "To delete the XR or claim itself and keep all of its data, add --all-resources.")
+	}
 }
 
 // warnOfRollouts names the XRs that hold resources on an outdated revision. After a change to a shared input,

@@ -24,9 +24,24 @@ func (c *command) adviseOrphan(roots []*root) {
 	destroys := func(h *hold) bool { return slices.ContainsFunc(h.Resources, isDestroyed) }
 	for _, r := range roots {
 		if slices.ContainsFunc(r.holds, destroys) && slices.ContainsFunc(r.holds, (*hold).HasSuccessors) {
-			c.Warnf("%s holds shared or replaced resources, whose successors may use what this command would destroy, "+
-				"such as a password or a privilege: run it with --orphan instead", nameOf(r.id))
+			c.Warnf("%s holds shared or replaced resources. If one is the same external resource as its successor, this command can destroy "+
+				"what the successor uses, such as a login or a privilege: in that case, run it with --orphan instead", nameOf(r.id))
 		}
+	}
+}
+
+// printInForce names the unprotected members that --orphan keeps, because they may grant access
+// that the user meant to remove.
+func (r *report) printInForce(w io.Writer) {
+	names := sets.New[string]()
+	for _, row := range r.rows {
+		if row.Effect == xr.EffectOrphans && row.Reason != xr.HoldProtected {
+			names.Insert(nameOf(row.ObjectID))
+		}
+	}
+	printList(w, "These unprotected resources stay in force, with any access that they grant:", names)
+	if names.Len() > 0 && !slices.ContainsFunc(r.Holds, (*hold).HasSuccessors) {
+		fmt.Fprintln(w, "To remove that access, first delete them with kubectl. If one is below a held XR, pause that XR before you do.")
 	}
 }
 
@@ -35,7 +50,7 @@ func (c *command) printUnowned(ctx context.Context, out io.Writer, r *report) er
 	var orphaned []xr.HeldResource
 	for _, h := range r.Holds {
 		for _, res := range h.Resources {
-			if c.orphan && h.isReleased() && res.Effect == xr.EffectOrphans && !res.Shared {
+			if c.orphan && h.isReleased() && res.Effect == xr.EffectOrphans && res.SharedWith == "" {
 				orphaned = append(orphaned, res)
 			}
 		}

@@ -138,10 +138,10 @@ func (r *report) describe(row row) string {
 		parts = append(parts, fmt.Sprintf("external name %q", row.ExternalName))
 	}
 	parts = append(parts, "held by "+nameOf(row.holder))
-	if row.Shared {
-		parts = append(parts, "shared with another managed resource")
+	if row.SharedWith != "" {
+		parts = append(parts, "may be the same external resource as "+row.SharedWith)
 	}
-	if row.Replaced {
+	if row.Replaced || row.Reason == xr.HoldReplaced {
 		parts = append(parts, "replaced by another kind")
 	}
 	if cmp.Or(row.Reason, r.rows[row.Below].Reason) == xr.HoldTogether {

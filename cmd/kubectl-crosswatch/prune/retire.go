@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -22,6 +23,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
@@ -36,8 +38,8 @@ const roundInterval = 250 * time.Millisecond
 //
 // It stores nothing of its own: each round reads the tree and takes the first step that is left. It
 // deletes no managed resource itself, so until its last write, the user can cancel by ending the pauses.
-// That write deletes the root, and the operator does the rest. The command never confirms the deletion,
-// so admission denies it for as long as any protected resource would be destroyed.
+// That write deletes the root, and the operator does the rest. The command confirms the deletion
+// only just before, so that admission denies it for as long as anything would be lost.
 type retirement struct {
 	*command
 
@@ -133,8 +135,8 @@ func (r *retirement) repeat(ctx context.Context, run step) error {
 	})
 }
 
-// advance is done once the root is being deleted. A GitOps tool may delete it as soon as admission
-// allows that, so keepAll, which ends the denial, follows all other changes.
+// advance is done once the root is being deleted. If detaching an object ends the denial, a GitOps
+// tool may delete the root at once, so keepAll follows all other changes.
 func (r *retirement) advance(ctx context.Context) (string, error) {
 	t, err := r.readTree(ctx, r.tree[0].id())
 	if err != nil {
@@ -145,6 +147,11 @@ func (r *retirement) advance(ctx context.Context) (string, error) {
 	}
 	if err := t.checkNested(); err != nil {
 		return "", err
+	}
+	for _, n := range t {
+		if err := n.checkReconciled(); err != nil {
+			return "", err
+		}
 	}
 	r.tree = t
 	for _, run := range []step{r.pause, r.pausePublishers, r.skipTeardowns, r.deleteUsages, r.keepAll, r.awaitAdmission, r.deleteRoot} {
@@ -175,8 +182,7 @@ func (r *retirement) pause(ctx context.Context) (waitsFor string, _ error) {
 	return waitsFor, nil
 }
 
-// pausePublishers keeps providers from restoring the owners of connection Secrets. It does not mark the
-// pause, because that would end the denial of the root's deletion.
+// pausePublishers keeps providers from restoring the owners of connection Secrets.
 func (r *retirement) pausePublishers(ctx context.Context) (waitsFor string, _ error) {
 	for _, n := range r.tree.with(roleManaged) {
 		if _, publishes := protect.ConnectionSecret(n.Unstructured); !publishes || n.hasStopped() {
@@ -259,13 +265,17 @@ func (r *retirement) keep(ctx context.Context, n *node) error {
 // and its provider would then own the connection Secret again.
 func (r *retirement) awaitAdmission(ctx context.Context) (string, error) {
 	// The operator may know of resources that the XRs no longer reference. It does not update a deleted root's list.
-	if data := r.tree[0].Records().ProtectedData; data.Count > 0 && !r.tree[0].IsDeleting() {
+	if data := r.tree[0].Records().ProtectedData; !r.tree.covers(data) && !r.tree[0].IsDeleting() {
 		return fmt.Sprintf("the status of %s to stop listing %s as protected data", r.tree[0], data), nil
 	}
 	deleted := r.tree.deleted()
 	errs := make([]error, len(deleted))
 	forEach(ctx, len(deleted), func(i int) {
-		errs[i] = r.delete(ctx, deleted[i], metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})
+		err := r.delete(ctx, deleted[i], metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})
+		// The confirmation of the root covers the XRs and claims below it.
+		if deleted[i].role != roleComposite || !needsConfirmation(err) {
+			errs[i] = err
+		}
 	})
 	if err := cmp.Or(errs...); err != nil {
 		return "admission to allow the deletion: " + err.Error(), nil //nolint:nilerr // A denial can outlast its cause.
@@ -273,12 +283,37 @@ func (r *retirement) awaitAdmission(ctx context.Context) (string, error) {
 	return "", nil
 }
 
+func needsConfirmation(err error) bool {
+	return err != nil && strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion)
+}
+
+// deleteRoot confirms the deletion, because managed resources that orphan still count as data.
 func (r *retirement) deleteRoot(ctx context.Context) (string, error) {
 	root := r.tree[0]
 	if root.IsDeleting() {
 		return "", r.patch(ctx, "resume", root, render.PausePatch(true))
 	}
-	return "", r.delete(ctx, root, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{ResourceVersion: new(root.GetResourceVersion())}})
+	confirms := !protect.IsConfirmed(root)
+	if confirms {
+		if err := r.patch(ctx, "confirm the deletion of", root, object{"metadata": object{"annotations": object{v1alpha1.AnnotationAllowDeletion: "true"}}}); err != nil {
+			return "", err
+		}
+	}
+	err := r.delete(ctx, root, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{ResourceVersion: new(root.GetResourceVersion())}})
+	if err != nil && confirms {
+		err = errors.Join(err, r.withdrawConfirmation(context.WithoutCancel(ctx), root))
+	}
+	return "", err
+}
+
+// withdrawConfirmation protects the root again, because the user may still cancel and resume it.
+func (r *retirement) withdrawConfirmation(ctx context.Context, root *node) error {
+	client, err := r.clientFor(root.id())
+	if err == nil {
+		patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:null}}}`, root.GetUID(), v1alpha1.AnnotationAllowDeletion)
+		_, err = client.Patch(ctx, root.GetName(), types.MergePatchType, patch, metav1.PatchOptions{FieldManager: fieldManager})
+	}
+	return writeError("remove the annotation "+v1alpha1.AnnotationAllowDeletion+" from", root, err)
 }
 
 // awaitDeletion describes the deepest object that is left, because the others may be waiting for it.

@@ -85,6 +85,15 @@ func (t tree) with(roles ...role) tree {
 // deleted returns the objects that do not stay.
 func (t tree) deleted() tree { return t.with(roleComposite, roleManaged, roleUsage) }
 
+// covers reports whether the tree has the protected data that the root's status summarizes.
+func (t tree) covers(data xr.ProtectedData) bool {
+	names := sets.New[string]()
+	for _, n := range t {
+		names.Insert(n.id().String())
+	}
+	return data.Count < len(t) && names.HasAll(data.Resources...)
+}
+
 func (r *retirement) newNode(obj *unstructured.Unstructured, parent *node) *node {
 	n, kind := &node{XR: xr.New(obj, false), parent: parent}, obj.GroupVersionKind().GroupKind()
 	switch _, canOrphan := protect.OrphanSpec(obj); {

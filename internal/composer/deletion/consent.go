@@ -39,8 +39,8 @@ type assessment struct {
 
 	// The remaining fields are set by survey.
 	id string
-	// orphaned has the Object.External of each marked or protected object whose effect is Orphans.
-	orphaned sets.Set[string]
+	// orphaned has each marked or protected object whose effect is Orphans.
+	orphaned Twins
 }
 
 func (a *assessment) exceedsPrevious(r xr.HeldResource) bool {
@@ -115,15 +115,17 @@ func ProtectedStarts(in Input) []time.Time { return in.protectedStarts(Decide(in
 // includeTwins extends a hold to the candidates that share an external resource with it. They wait for
 // the same confirmation, which can orphan that resource only if it names all of them.
 func (a *assessment) includeTwins(verdicts []Verdict) {
-	held := sets.New[string]()
-	isTwin := func(o Object) bool { return o.External != "" && held.Has(o.External) }
-	for before := -1; before != held.Len(); {
-		before = held.Len()
+	held := Twins{}
+	included := sets.New[int]()
+	isTwin := func(o Object) bool { return held.has(o.External) }
+	for before := -1; before != included.Len(); {
+		before = included.Len()
 		for i, c := range a.Candidates {
 			if verdicts[i].NeedsConsent || slices.ContainsFunc(c.Objects, isTwin) {
 				verdicts[i].NeedsConsent = true
+				included.Insert(i)
 				for _, o := range c.Objects {
-					held.Insert(o.guarded())
+					held.Add(Twin{External: o.guarded(), Name: o.String()})
 				}
 			}
 		}
@@ -131,15 +133,15 @@ func (a *assessment) includeTwins(verdicts []Verdict) {
 }
 
 func (a *assessment) survey(id string) {
-	a.id, a.orphaned = id, sets.New[string]()
+	a.id = id
+	a.orphaned = Twins{}
 	for _, c := range a.Candidates {
 		for _, o := range c.Objects {
-			if a.isMarked(o) || o.Effect == xr.EffectOrphans && a.isProtected(o) {
-				a.orphaned.Insert(o.External)
+			if a.isMarked(o) || a.isProtected(o) && (o.Effect == xr.EffectOrphans || a.Remaining.has(o.External)) {
+				a.orphaned.Add(Twin{External: o.External, Name: o.String(), Kept: true})
 			}
 		}
 	}
-	a.orphaned.Delete("")
 }
 
 func (a *assessment) verdictOn(c Candidate) (v Verdict) {
@@ -174,27 +176,44 @@ func (a *assessment) describe(o Object) xr.HeldResource {
 	if a.isMarked(o) {
 		r.Effect = xr.EffectOrphans
 	}
-	if r.Shared = o.External != "" && a.Remaining.Has(o.External) || r.Effect == xr.EffectDestroys && a.orphaned.Has(o.External); r.Shared {
+	// Sharing is only a suspicion. It saves data, but must not keep removed access in force.
+	twin := a.Remaining.find(o.External)
+	r.SharedWith = twin.Name
+	if r.Effect == xr.EffectDestroys && (twin.Kept || a.orphaned.has(o.External)) {
+		r.SharedWith = cmp.Or(twin.Name, a.orphaned.find(o.External).Name)
 		r.Effect = xr.EffectOrphans
 	}
 	r.Reason = a.reasonFor(o, r)
 	return r
 }
 
-// reasonFor also continues a hold whose cause has disappeared, such as a ProtectionPolicy or the twin
-// of a shared resource, because an absence is not consent.
+// reasonFor also continues a hold whose cause has disappeared, such as a ProtectionPolicy or a
+// protected twin, because an absence is not consent.
 func (a *assessment) reasonFor(o Object, r xr.HeldResource) xr.HoldReason {
 	switch {
 	case a.isProtected(o):
 		return xr.HoldProtected
-	case r.Shared && (o.Effect == xr.EffectDestroys || a.wasHeldAs(o, xr.HoldShared)):
+	case o.Class == protect.Exempt:
+	case r.Effect == xr.EffectDestroys && a.listed[o.UID].Effect == xr.EffectOrphans:
+		return xr.HoldProtected
+	case o.ChangesKind || o.Reason == xr.HoldReplaced:
+		return xr.HoldReplaced
+	}
+	switch {
+	case a.isShared(o, r):
 		return xr.HoldShared
 	case o.Class != protect.Exempt && o.Reason == xr.HoldTogether:
 		return xr.HoldTogether
-	case o.Class != protect.Exempt && r.Effect == xr.EffectDestroys && a.listed[o.UID].Effect == xr.EffectOrphans:
-		return xr.HoldProtected
 	}
 	return ""
+}
+
+// isShared stays true if the twin disappears, but not if its ID or region turns out to differ.
+func (a *assessment) isShared(o Object, r xr.HeldResource) bool {
+	if r.SharedWith != "" {
+		return o.Effect == xr.EffectDestroys || a.wasHeldAs(o, xr.HoldShared)
+	}
+	return o.Class != protect.Exempt && r.Effect == xr.EffectDestroys && a.wasHeldAs(o, xr.HoldShared) && len(a.Remaining[o.External.Identity]) == 0
 }
 
 func (a *assessment) isProtected(o Object) bool {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -42,8 +41,10 @@ type Object struct {
 	xr.HeldResource
 
 	Class protect.Class
-	// External identifies the external resource of a managed resource, or is empty.
-	External string
+	// ChangesKind is true if the object's resource name desires another kind, or did during its hold.
+	ChangesKind bool
+	// External is zero unless the object is a managed resource.
+	External protect.External
 	// Prune has the entries of the object's prune annotation.
 	Prune []string
 	// Retired is true for an unprotected twin that a hold has paused. It does not keep its successor from being
@@ -53,10 +54,10 @@ type Object struct {
 	Using, Used string
 }
 
-// guarded returns the external resource that no other object may destroy while this one is held, or "".
-func (o Object) guarded() string {
+// guarded returns the external resource that no other object may destroy while this one is held.
+func (o Object) guarded() protect.External {
 	if o.Retired {
-		return ""
+		return protect.External{}
 	}
 	return o.External
 }
@@ -83,11 +84,10 @@ type Input struct {
 	// Teardown is true if the XR is being deleted, which is consent to all deletions.
 	Teardown bool
 
-	// Remaining has the Object.External of the other managed resources under the same root XR.
-	Remaining sets.Set[string]
-	// Uncomposed is the cause of a hold, or empty. It is set if another XR under the same root has never
-	// composed its resources, which may become twins.
-	Uncomposed string
+	// Remaining has the other managed resources under the same root XR.
+	Remaining Twins
+	// Uncomposed lists the other XRs under that root whose resources may yet become twins.
+	Uncomposed []Uncomposed
 
 	// Now is the start of the omissions that have none.
 	Now time.Time
@@ -109,6 +109,13 @@ type Input struct {
 	Confirmed []string
 	// Next has the fields, other than the resources, that a new xr.Hold gets.
 	Next xr.Hold
+}
+
+// An Uncomposed XR has never composed its resources.
+type Uncomposed struct {
+	CreatedAt time.Time
+	// Cause is that of the hold.
+	Cause string
 }
 
 // A Verdict is the decision on one Candidate.
@@ -162,7 +169,7 @@ func Decide(in Input) Decision {
 			c.Unknown = cmp.Or(c.Unknown, unlisted)
 		} else if !c.InGracePeriod && slices.ContainsFunc(c.Objects, mayBecomeShared) {
 			// Other XRs usually catch up within the grace period, which is not worth a condition.
-			c.Unknown = cmp.Or(c.Unknown, in.Uncomposed)
+			c.Unknown = cmp.Or(c.Unknown, in.awaited(c))
 		}
 		c.Unknown = cmp.Or(c.Unknown, in.unknownBeside(c))
 		v.Holds = holdsOf(c, *v, d.Confirmed)
@@ -182,8 +189,22 @@ func (in Input) unknownBeside(c Candidate) string {
 	return ""
 }
 
+// minCreationWindow allows for the request that creates an XR, if there is no grace period.
+const minCreationWindow = 2 * time.Second
+
+// awaited returns a cause if the change that omitted the candidate may also have created an XR that
+// will import it. A creation timestamp has whole seconds.
+func (in Input) awaited(c Candidate) string {
+	for _, x := range in.Uncomposed {
+		if in.startOf(c).Truncate(time.Second).Sub(x.CreatedAt).Abs() <= max(in.Window, minCreationWindow) {
+			return x.Cause
+		}
+	}
+	return ""
+}
+
 func mayBecomeShared(o Object) bool {
-	return o.External != "" && o.Effect == xr.EffectDestroys && o.Class != protect.Exempt
+	return o.External.Identity != "" && o.Effect == xr.EffectDestroys && o.Class != protect.Exempt
 }
 
 // unchangedHold returns the previous hold, under a new ID after a revert.
@@ -218,7 +239,7 @@ func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
 }
 
 func (v Verdict) isShared() bool {
-	return slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Shared })
+	return slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.SharedWith != "" })
 }
 
 func (v Verdict) has(reason xr.HoldReason) bool {
@@ -228,18 +249,25 @@ func (v Verdict) has(reason xr.HoldReason) bool {
 // spreadHolds gives a candidate the holds of another one that its deletion would harm, or would have
 // to wait for.
 func spreadHolds(candidates []Candidate, verdicts []Verdict) {
-	kept := map[link][]Hold{}
+	type keeper struct {
+		link  link
+		holds []Hold
+	}
 	for changed := true; changed; {
+		kept := map[link][]keeper{}
 		for i, c := range candidates {
 			for _, l := range keeps(c, verdicts[i]) {
-				kept[l] = verdicts[i].Holds
+				kept[l.key()] = append(kept[l.key()], keeper{l, verdicts[i].Holds})
 			}
 		}
 		changed = false
 		for i, c := range candidates {
 			for _, l := range waitsFor(c) {
-				if holds := kept[l]; l != (link{}) && holds != nil && verdicts[i].IsDue() {
-					verdicts[i].Holds, changed = holds, true
+				keepers := kept[l.key()]
+				j := slices.IndexFunc(keepers, func(k keeper) bool { return l == k.link || l.external.MayBe(k.link.external) })
+				if l != (link{}) && j >= 0 && verdicts[i].IsDue() {
+					verdicts[i].Holds = keepers[j].holds
+					changed = true
 				}
 			}
 		}
@@ -247,7 +275,16 @@ func spreadHolds(candidates []Candidate, verdicts []Verdict) {
 }
 
 // A link connects a held candidate to others. One field is set.
-type link struct{ external, using, used string }
+type link struct {
+	external    protect.External
+	using, used string
+}
+
+// key is equal for links that may match.
+func (l link) key() link {
+	l.external = protect.External{Identity: l.external.Identity}
+	return l
+}
 
 func keeps(c Candidate, v Verdict) []link {
 	if v.IsDue() {

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -65,7 +64,7 @@ func nested(below ...Candidate) Candidate {
 func waiting(c *Candidate)    { c.InGracePeriod = true }
 func incomplete(c *Candidate) { c.Incomplete = "cause" }
 func unknown(c *Candidate)    { c.Unknown = "cause" }
-func external(c *Candidate)   { c.Objects[0].External = "x" }
+func external(c *Candidate)   { c.Objects[0].External.Identity = "x" }
 func orphaning(c *Candidate)  { c.Objects[0].Effect = xr.EffectOrphans }
 func marked(c *Candidate)     { c.Objects[0].Prune = []string{xr.OrphanEntry("old")} }
 func retired(c *Candidate)    { c.Objects[0].Retired = true }
@@ -74,9 +73,21 @@ func exempt(c *Candidate)     { c.Objects[0].Class = protect.Exempt }
 func omitting(candidates ...Candidate) Input { return Input{Candidates: candidates} }
 
 func withTwin(in Input) Input {
-	in.Remaining = sets.New("x")
+	in.Remaining = Twins{"x": {{External: protect.External{Identity: "x", ID: "a"}, Name: "Thing/twin"}}}
 	return in
 }
+
+func withProtectedTwin(in Input) Input {
+	in = withTwin(in)
+	in.Remaining["x"][0].Kept = true
+	return in
+}
+
+func withID(id string) option {
+	return func(c *Candidate) { c.Objects[0].External = protect.External{Identity: "x", ID: id} }
+}
+
+func changesKind(c *Candidate) { c.Objects[0].ChangesKind = true }
 
 func confirming(in Input) Input {
 	in.Confirmed = []string{"old"}
@@ -125,8 +136,14 @@ func TestHolds(t *testing.T) {
 		"member in a nested XR":   {omitting(nested(password(member))), "protected,ID=new,nested=Deletes,pw=Destroys"},
 		"together across XRs":     {withProtectedElsewhere(omitting(password(), cache())), "protected,due,ID=new,pw=Destroys"},
 		"together with a nested":  {omitting(nested(database()), password()), "protected,protected,ID=new,nested=Deletes,db=Destroys,pw=Destroys"},
-		"shared":                  {withTwin(omitting(cache(external))), "shared,ID=new,cache=Orphans"},
-		"shared and exempt":       {withTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Orphans"},
+		"shared":                  {withTwin(omitting(cache(external))), "shared,ID=new,cache=Destroys"},
+		"shared and exempt":       {withTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Destroys"},
+		"twin is protected":       {withProtectedTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Orphans"},
+		"twin of shared data":     {withTwin(omitting(cache(external), database(external))), "shared,shared+protected,ID=new,cache=Orphans,db=Orphans"},
+		"namesake":                {withTwin(omitting(cache(withID("b")))), "due"},
+		"namesake of a held one":  {omitting(cache(withID("a")), database(withID("b"))), "due,protected,ID=new,db=Destroys"},
+		"another kind":            {omitting(password(changesKind), candidate("role", protect.Unprotected)), "protected,due,ID=new,pw=Destroys"},
+		"another kind but exempt": {omitting(password(changesKind, exempt)), "due"},
 		"shared but orphans":      {withTwin(omitting(cache(external, orphaning))), "due"},
 		"twin of a held one":      {omitting(cache(external), database(external)), "protected,protected,ID=new,cache=Destroys,db=Destroys"},
 		"twin of an orphan":       {omitting(cache(external), database(external, orphaning)), "shared,protected,ID=new,cache=Orphans,db=Orphans"},
@@ -134,7 +151,7 @@ func TestHolds(t *testing.T) {
 		"nested without data":     {omitting(nested(cache(), password())), "due"},
 		"Usage of a held one":     {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
 		"restored":                {omitting(cache(func(c *Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
-		"XR yet to compose":       {Input{Candidates: []Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: "cause"}, "incomplete,due,due"},
+		"XR yet to compose":       {Input{Candidates: []Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: []Uncomposed{{time.Time{}.Add(time.Hour), "cause"}}}, "incomplete,due,due"},
 		"teardown":                {withProtectedElsewhere(withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password()}})), "due,due"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -147,7 +164,7 @@ func TestHolds(t *testing.T) {
 }
 
 func TestHowAHoldEnds(t *testing.T) {
-	one, both, twin := omitting(database()), omitting(database(), password()), withTwin(omitting(cache(external)))
+	one, both, twin := omitting(database()), omitting(database(), password()), withProtectedTwin(omitting(cache(external)))
 	for name, tc := range map[string]struct {
 		before, after Input
 		want          string
@@ -163,11 +180,12 @@ func TestHowAHoldEnds(t *testing.T) {
 		"marked":                {one, confirming(omitting(database(marked))), "due,ID=old,db=Orphans"},
 		"mark of an ended hold": {omitting(), omitting(database(marked)), "protected,ID=new,db=Destroys"},
 		"twin disappears":       {twin, confirming(omitting(cache(external))), "protected,ID=new,cache=Destroys"},
+		"twin has another ID":   {withTwin(omitting(cache(external))), withTwin(omitting(cache(withID("b")))), "grace"},
 		"policy disappears":     {one, omitting(candidate("db", protect.Unprotected)), "protected,ID=old,db=Destroys"},
 		"exempted":              {both, omitting(database(exempt), password()), "grace,grace"},
 		"later omission":        {both, confirming(omitting(database(), password(), cache())), "due,due,due,ID=old,db=Destroys,pw=Destroys"},
 		"reverted elsewhere":    {withProtectedElsewhere(omitting(password())), omitting(password()), "grace"},
-		"retired twin":          {withTwin(omitting(password(external))), omitting(password(external, retired), cache(external)), "protected,due,ID=new,pw=Destroys"},
+		"retired twin":          {withTwin(omitting(password(external))), omitting(password(external, retired), cache(external)), "protected,due,ID=old,pw=Destroys"},
 		"with a refused rename": {Input{Candidates: []Candidate{password()}, RenameRefused: true},
 			Input{Candidates: []Candidate{password(), candidate("later", protect.Unprotected)}, RenameRefused: true, Failing: true}, "protected,due,ID=old,pw=Destroys"},
 		"unreadable elsewhere": {withProtectedElsewhere(omitting(password())), omitting(password(unknown)), "incomplete+protected,ID=old,pw=Destroys"},
@@ -206,6 +224,8 @@ func TestInstructions(t *testing.T) {
 		"external name": {omitting(database(named)), `destroys Thing/db (resource "data", external name "orders")`},
 		"access":        {omitting(database(), password()), "any access that they grant stays in effect: Thing/pw"},
 		"omitted":       {omitting(database(), password()), "confirm it with `kubectl crosswatch prune` or"},
+		"twin":          {withTwin(omitting(cache(external, named))), "may be the same external resource as Thing/twin"},
+		"revocation":    {omitting(database(), password()), "with `kubectl delete`, and then run `kubectl crosswatch prune --orphan`"},
 		"shared member": {withTwin(omitting(database(), password(external))), "run `kubectl crosswatch prune --orphan`"},
 		"another kind":  {omitting(database(replaced)), "run `kubectl crosswatch prune --orphan`"},
 	} {

@@ -33,7 +33,7 @@ func (d Decision) Reason() string {
 		return commonv1.ReasonInputsIncomplete
 	case d.Hold == nil:
 		return ""
-	case slices.ContainsFunc(d.Hold.Resources, func(r xr.HeldResource) bool { return r.Shared }):
+	case d.Hold.HasShared():
 		return commonv1.ReasonResourcesShared
 	}
 	return commonv1.ReasonResourcesProtected
@@ -70,7 +70,7 @@ func (d Decision) Instructions() string {
 		}
 	}
 	// The objects that cause the hold must not be among those that a long list only counts.
-	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldShared, xr.HoldTogether, ""} {
+	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldReplaced, xr.HoldShared, xr.HoldTogether, ""} {
 		for _, r := range hold.Resources {
 			if r.Reason == reason {
 				names[r.Effect] = append(names[r.Effect], nameOf(r))
@@ -87,14 +87,25 @@ func (d Decision) Instructions() string {
 	add("A confirmation orphans %s", names[xr.EffectOrphans])
 	add("A confirmation deletes %s", names[xr.EffectDeletes])
 	add("Until then, everything below %s stays", nested)
-	add("These were omitted together with a protected resource, and any access that they grant stays in effect: %s", together)
+	add("These were omitted together with a protected resource, and any access that they grant stays in effect: %s"+d.howToRevoke(), together)
 	return strings.Join(sentences, ". ")
+}
+
+// howToRevoke gives no advice if deleting a grant could revoke the privilege of its successor.
+func (d Decision) howToRevoke() string {
+	if d.Confirmed || d.Hold.HasSuccessors() {
+		return ""
+	}
+	return ". To keep the data and remove that access, delete the logins and grants with `kubectl delete`, and then run `kubectl crosswatch prune --orphan`"
 }
 
 func (d Decision) advice() string {
 	switch {
 	case d.Confirmed:
 		return fmt.Sprintf("Hold %s is confirmed, and its deletions are in progress. If this persists, check the Synced and Healthy conditions", d.Hold.ID)
+	case d.Hold.HasShared():
+		return fmt.Sprintf("An undesired managed resource and another one may be the same external resource. If they are, revert the change, or run `kubectl crosswatch prune --orphan`. "+
+			"If they are not, confirm the deletion with `kubectl crosswatch prune` or the annotation %s=%s on this object", v1.AnnotationPrune, d.Hold.ID)
 	case d.Hold.HasSuccessors():
 		return fmt.Sprintf("The pipeline has replaced resources that may contain data. Revert the change, or run `kubectl crosswatch prune --orphan`, "+
 			"which destroys nothing that their successors use. The annotation %s=%s on this object is a confirmation without --orphan", v1.AnnotationPrune, d.Hold.ID)
@@ -111,8 +122,11 @@ func nameOf(r xr.HeldResource) string {
 	if r.ExternalName != "" {
 		details += fmt.Sprintf(", external name %q", r.ExternalName)
 	}
-	if r.Shared {
-		details += ", shared with another managed resource"
+	if r.SharedWith != "" {
+		details += ", may be the same external resource as " + r.SharedWith
+	}
+	if r.Reason == xr.HoldReplaced {
+		details += ", replaced by another kind"
 	}
 	return fmt.Sprintf("%s (%s)", r, details)
 }

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -34,7 +33,7 @@ func (p *planner) gatherFacts(undesired []*render.Observation, renameRefused boo
 	if len(undesired) == 0 {
 		return in
 	}
-	in.Teardown, in.Previous, in.Confirmed, in.Remaining = x.IsDeleting(), p.Job.Hold, xr.PruneEntries(x.Unstructured), sets.New[string]()
+	in.Teardown, in.Previous, in.Confirmed, in.Remaining = x.IsDeleting(), p.Job.Hold, xr.PruneEntries(x.Unstructured), deletion.Twins{}
 	in.Next = xr.Hold{ID: p.HoldID, XR: xr.IDOf(x.Unstructured), Composition: p.Job.Revision.Labels[v1.LabelCompositionName]}
 	in.RenameRefused, in.Failing = renameRefused, conditionOf(x.Unstructured, commonv1.TypeSynced).Reason == commonv1.ReasonReconcileError
 	starts := map[types.UID]time.Time{}
@@ -90,18 +89,26 @@ func (p *planner) candidateFor(o *render.Observation) deletion.Candidate {
 			held[r.UID] = r.Reason
 		}
 	}
-	// An object whose resource has changed its kind is protected despite any exemption, because Crossplane keeps it.
-	// Its successor may manage the same data, unless it is a built-in kind that has none.
-	if top := &c.Objects[0]; p.Desired.Draft.ChangesKind(o) || p.Job.Hold.Resource(top.UID).Replaced {
-		top.Class, top.Replaced = protect.Protected, model.IsCustom(o.Ref) || top.Class == protect.Protected
+	if listed := p.Job.Hold.Resource(o.Object.GetUID()); p.Desired.Draft.ChangesKind(o) || listed.Replaced || listed.Reason == xr.HoldReplaced {
+		markReplaced(&c.Objects[0], o)
 	}
 	return c
+}
+
+// markReplaced holds an object whose resource has changed its kind, because Crossplane keeps it.
+// Its successor may manage the same data, unless it is a built-in kind that has none.
+func markReplaced(facts *deletion.Object, o *render.Observation) {
+	if facts.Class == protect.Unprotected && protect.IsManaged(o.Object) && !protect.IsObserver(o.Object) {
+		facts.Class = protect.Protected
+	}
+	facts.ChangesKind = true
+	facts.Replaced = model.IsCustom(o.Ref) || facts.Class == protect.Protected
 }
 
 func (p *planner) objectFor(n *model.Node) deletion.Object {
 	o := deletion.Object{
 		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Effect: model.EffectOf(n.Object)},
-		Class:        guard.ClassOf(&p.Job, p.Observed.Rules, n), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
+		Class:        guard.ClassOf(&p.Job, p.Observed.Rules, n), External: protect.ExternalOf(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
 	o.Retired = o.Class != protect.Protected && xr.IsPausedByHold(n.Object)
 	if protect.IsManaged(n.Object) {
@@ -136,12 +143,7 @@ func (p *planner) incompleteFor(o *render.Observation) string {
 
 // addRemaining adds the facts about the objects under the root XR that this XR does not delete.
 func (p *planner) addRemaining(in *deletion.Input) {
-	for _, res := range p.Apply {
-		in.Remaining.Insert(protect.ExternalIdentity(res.Object)) // It may not exist yet.
-		if p.Observed.ObservedAt(res.Ref) == nil {
-			in.Uncomposed = cmp.Or(in.Uncomposed, p.awaiting(res.Ref))
-		}
-	}
+	p.addDesired(in)
 	in.Root, in.Reverted = p.Job.XR.GetUID(), slices.ContainsFunc(p.staying(), p.isReverted)
 	for _, ancestor := range p.around.Ancestors.Objects {
 		in.Root, in.Confirmed = ancestor.Object.GetUID(), append(in.Confirmed, xr.PruneEntries(ancestor.Object)...)
@@ -153,21 +155,48 @@ func (p *planner) addRemaining(in *deletion.Input) {
 	p.addOmissions(in, p.around.Remaining.Nodes)
 	for _, n := range p.around.Remaining.Nodes {
 		if !p.isRetiredElsewhere(n) {
-			in.Remaining.Insert(protect.ExternalIdentity(n.Object))
+			in.Remaining.Add(p.twinFor(n, protect.ExternalOf(n.Object)))
 		}
 		// The Ready condition of an XR or claim has an observed generation once it has completed a reconcile.
 		if !n.IsTerminating() && conditionOf(n.Object, commonv1.TypeReady).ObservedGeneration == 0 {
-			in.Uncomposed = cmp.Or(in.Uncomposed, p.awaiting(n.Ref))
+			// A change that creates several levels of XRs can reach the lowest one much later.
+			for level := n; level != nil; level = level.Parent {
+				p.addUncomposed(in, n.Ref, level.Object.GetCreationTimestamp().Time)
+			}
 		}
 	}
 }
 
-// awaiting returns the cause of a hold if the object is an XR or claim. A preview waits for none.
-func (p *planner) awaiting(ref dependency.Reference) string {
-	if p.Job.IsPreview() || !model.IsCustom(ref) || !p.around.Definitions.Defines(ref.GVK.GroupKind()) {
-		return ""
+// addDesired adds the facts about the desired resources, which may not exist yet.
+func (p *planner) addDesired(in *deletion.Input) {
+	// If a nested XR cannot be created, the start of that failure stands for its creation.
+	creation := p.Now
+	if synced := conditionOf(p.Job.XR.Unstructured, commonv1.TypeSynced); synced.Reason == commonv1.ReasonReconcileError {
+		creation = synced.LastTransitionTime.Time
 	}
-	return fmt.Sprintf("%s/%s has yet to compose its resources, which may need them. If this persists, check the Synced conditions of both objects", ref.GVK.Kind, ref.Name)
+	for _, res := range p.Apply {
+		stored := p.Observed.ObservedAt(res.Ref)
+		if stored == nil {
+			p.addUncomposed(in, res.Ref, creation)
+		}
+		n := &model.Node{Observation: &render.Observation{Name: res.Name, Ref: res.Ref, Object: res.Object}}
+		in.Remaining.Add(p.twinFor(n, protect.ExternalAfter(stored, res.Object)))
+	}
+}
+
+// twinFor also keeps the data that a managed resource of a protected kind only observes.
+func (p *planner) twinFor(n *model.Node, external protect.External) deletion.Twin {
+	kept := guard.AddressClassOf(&p.Job, p.Observed.Rules, n) == protect.Protected
+	return deletion.Twin{External: external, Name: xr.IDOf(n.Object).String(), Kept: kept}
+}
+
+// addUncomposed adds the object if it is an XR or claim. A preview waits for none.
+func (p *planner) addUncomposed(in *deletion.Input, ref dependency.Reference, createdAt time.Time) {
+	if p.Job.IsPreview() || !model.IsCustom(ref) || !p.around.Definitions.Defines(ref.GVK.GroupKind()) {
+		return
+	}
+	cause := fmt.Sprintf("%s/%s has yet to compose its resources, which may need them. If this persists, check the Synced conditions of both objects", ref.GVK.Kind, ref.Name)
+	in.Uncomposed = append(in.Uncomposed, deletion.Uncomposed{CreatedAt: createdAt, Cause: cause})
 }
 
 // isReverted reports whether an object that is not undesired was held, and has not been detached by a prune.
@@ -203,7 +232,7 @@ func (p *planner) addOmissions(in *deletion.Input, nodes []*model.Node) {
 // change reads fields that no XR has.
 func (p *planner) addUnknown(in deletion.Input) {
 	mayHaveData := func(o deletion.Object) bool {
-		return o.External != "" || o.Reason != "" || o.Class == protect.Protected
+		return o.External.Identity != "" || o.Reason != "" || o.Class == protect.Protected
 	}
 	incomplete, unknownXRD := p.pendingDefinition()
 	for i := range in.Candidates {

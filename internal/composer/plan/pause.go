@@ -28,7 +28,7 @@ func (p *planner) syncTwins(o omission) (steps []model.Step, ready bool) {
 			if o.IsDue() && r.Effect == xr.EffectDestroys && !p.Job.XR.IsDeleting() {
 				steps, ready = append(steps, o.step("pause or resume", n, nil, update(n.Observation, render.PausePatch(false)))), false
 			}
-		case !r.Shared, !o.NeedsConsent, o.IsDue(), xr.Of(n.Object).Paused():
+		case r.SharedWith == "", !o.NeedsConsent, o.IsDue(), xr.Of(n.Object).Paused():
 		case n.Parent == nil || p.Job.XR.OwnHold().Lists(r.UID): // A nested XR resumes what no status lists.
 			steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, render.PausePatch(true))))
 		}

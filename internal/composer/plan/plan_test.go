@@ -186,6 +186,10 @@ func (w *world) trace(c change) *model.Trace {
 
 func (w *world) surroundings(needs *model.Needs, c change) *model.Surroundings {
 	around := &model.Surroundings{Leaving: map[types.UID]model.Tree{}, Users: map[types.UID]model.Lookup{}}
+	// An Unready is a nested XR that has never composed.
+	around.Definitions = make(model.Definitions, 1)
+	around.Definitions[0].Spec.Group = "example.org"
+	around.Definitions[0].Spec.Names.Kind = "Unready"
 	for _, o := range needs.Undesired {
 		tree := model.Tree{Nodes: []*model.Node{{Observation: o}}}
 		for _, child := range w.below[o.Name] {

@@ -69,8 +69,7 @@ func (p *planner) warnings() (warnings []pipeline.Result) {
 func (p *planner) warnOfNewSecrets(o *render.Observation) (warnings []pipeline.Result) {
 	old, _ := protect.ConnectionSecret(o.Object)
 	for _, res := range p.Apply {
-		external := protect.ExternalIdentity(res.Object)
-		replaces := o.HasName(res.Name) && p.Desired.Draft.ChangesKind(o) || external != "" && external == protect.ExternalIdentity(o.Object)
+		replaces := o.HasName(res.Name) && p.Desired.Draft.ChangesKind(o) || protect.ExternalOf(res.Object).MayBe(protect.ExternalOf(o.Object))
 		if secret, ok := protect.ConnectionSecret(res.Object); replaces && ok && secret != old && p.Observed.ObservedAt(res.Ref) == nil {
 			warnings = append(warnings, pipeline.Warningf(ReasonUnpublished, "resource %q replaces %s, but has the connection Secret %q instead of %q: "+
 				"copy the Secret first, or the provider may reset its password", res.Name, o.Ref, secret, old))

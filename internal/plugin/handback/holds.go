@@ -72,7 +72,7 @@ func (in *inspection) checkHolds(ctx context.Context, c composite) {
 func (in *inspection) checkPause(c composite, r xr.HeldResource, o object) {
 	switch {
 	case !xr.IsPausedByHold(o.Unstructured):
-	case !r.Shared, o.GetDeletionTimestamp() != nil:
+	case r.SharedWith == "", o.GetDeletionTimestamp() != nil:
 		in.reportPrune(o)
 	default:
 		in.prepare("Shared", c,

@@ -136,7 +136,7 @@ func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.Del
 // lossOf describes what the direct deletion of a composed resource destroys, or returns "".
 func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured) string {
 	switch {
-	case parent.hold.Resource(obj.GetUID()).Shared, xr.IsPausedByHold(obj) && IsManaged(obj):
+	case parent.hold.Resource(obj.GetUID()).SharedWith != "", xr.IsPausedByHold(obj) && IsManaged(obj):
 		return "an external resource that another resource also manages"
 	case r.losesData(parent, obj):
 		return "its protected data"

@@ -97,7 +97,7 @@ func TestDenial(t *testing.T) {
 		"ConfirmedDatabase":        {object: stored(t, "x", database, confirmed), parent: root},
 		"OrphaningDatabase":        {object: stored(t, "x", orphaning), parent: root},
 		"Role":                     {object: stored(t, "x", role), parent: root},
-		"SharedRole":               {object: stored(t, "x", role), parent: holding(t, "uid: x, shared: true"), want: shared},
+		"SharedRole":               {object: stored(t, "x", role), parent: holding(t, "uid: x, sharedWith: Role/y"), want: shared},
 		"RoleThatAnAncestorPaused": {object: stored(t, "x", role, pausedTwin), parent: root, want: shared},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -32,6 +32,17 @@ func ExternalOf(obj *unstructured.Unstructured) External {
 	return e
 }
 
+// ExternalAfter returns the External that an MR has after an update. stored is nil for a creation.
+// The stored ID says nothing about an external resource with another name or region.
+func ExternalAfter(stored, desired *unstructured.Unstructured) External {
+	after := ExternalOf(desired)
+	after.ID = ""
+	if stored != nil && ExternalOf(stored).MayBe(after) {
+		return ExternalOf(stored)
+	}
+	return after
+}
+
 // MayBe reports whether two MRs may manage one external resource. The relation is not transitive.
 func (e External) MayBe(other External) bool {
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }

@@ -113,9 +113,8 @@ func records() extv1.JSONSchemaProps {
 // deletionHolds returns the schema of a list of xr.Hold.
 func deletionHolds() extv1.JSONSchemaProps {
 	id := []string{"apiVersion", "kind", "namespace", "name", "uid"}
-	resource := object("", nil, stringFields(slices.Concat(id, []string{"resourceName", "externalName", "below", "reason", "effect"})...))
+	resource := object("", nil, stringFields(slices.Concat(id, []string{"resourceName", "externalName", "below", "reason", "sharedWith", "effect"})...))
 	resource.Properties["replaced"] = extv1.JSONSchemaProps{Type: "boolean"}
-	resource.Properties["shared"] = extv1.JSONSchemaProps{Type: "boolean"}
 	hold := object("", nil, stringFields("id", "composition"))
 	hold.Properties["xr"] = object("", nil, stringFields(id...))
 	hold.Properties["resources"] = extv1.JSONSchemaProps{Type: "array", Items: &extv1.JSONSchemaPropsOrArray{Schema: &resource}}

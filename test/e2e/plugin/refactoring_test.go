@@ -86,6 +86,7 @@ func TestRefactoringGuide(t *testing.T) {
 		"Rename a resource":                   (*recipe).renameResource,
 		"Recover from a forgotten move":       (*recipe).recoverMove,
 		"Remove a resource and keep its data": (*recipe).removeResource,
+		"Offboard a person who owns a Schema": (*recipe).offboard,
 		"Move a resource into a nested XR":    (*recipe).nestResource,
 		"Rename an XR or claim":               (*recipe).renameXR,
 		"Move a claim to a namespaced XR":     (*recipe).replaceClaim,
@@ -210,6 +211,34 @@ func (r *recipe) removeResource() {
 	r.next("would be held")
 	r.next()
 	r.waitManaged(0)
+}
+
+// offboard uses the Bucket for the Schema. Like a Role, a Login cannot be deleted while it owns that.
+func (r *recipe) offboard() {
+	alice := r.Provider.Object(buckettest.LoginKind, "alice", "alice", r.ParseYAML(`forProvider: {bucket: invoices, owner: "true"}`))
+	r.Must(unstructured.SetNestedField(alice.Object, "alice", "metadata", "annotations", "gotemplating.fn.crossplane.io/composition-resource-name"))
+	manifest, err := json.MarshalIndent(alice, "", " ")
+	r.Must(err)
+	r.Start(movetest.Bucket("db", "invoices") + movetest.Logins("db", "invoices") + namedPassword() + "\n---\n" + string(manifest))
+	r.WaitReady(alice)
+	names := strings.NewReplacer("schema/alice", "bucket."+buckettest.BucketKind.Group+"/"+r.Bucket.GetName(), "role.postgresql.sql.m.crossplane.io", "login."+buckettest.LoginKind.Group)
+	for i, block := range r.blocks {
+		// The quotes keep shell from replacing the provider's domain.
+		r.blocks[i] = strings.ReplaceAll(names.Replace(block), "example.org", "example.'org'")
+	}
+	r.write("composition.yaml", r.Composition("", ""))
+	r.next()
+	r.next()
+	r.MergePatch(alice, `{"spec":{"forProvider":{"owner":"false"}}}`) // REASSIGN OWNED
+	r.Eventually("the new owner", func() (bool, string) {
+		r.Provider.Poll()
+		return r.HasField(alice, "false", "status", "atProvider", "owner")()
+	})
+	r.next("stay in force")
+	r.waitManaged(0)
+	if r.Provider.LoginExists("alice") {
+		r.T.Error("Alice still has her login")
+	}
 }
 
 func (r *recipe) nestResource() {

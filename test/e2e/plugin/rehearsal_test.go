@@ -334,7 +334,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	})
 	c.eventually("wait", "--for=condition=Converged", "--timeout=20s", "dependencywatchstatus/cluster")
 	framework.Eventually(t, "the predicted changes", framework.Succeeds(func() error { return report.Verify(before, c.snapshot()) }))
-	c.checkOnlyInheritedResourceIsHeld()
+	c.checkPartlyWithheldMatchesHoldNothing()
 	c.checkStoredPolicyIsUsed()
 }
 
@@ -370,17 +370,9 @@ func (c *rehearsalCluster) checkAcceptedFindings() {
 	setSynced("True", "ReconcileSuccess")
 }
 
-func (c *rehearsalCluster) checkOnlyInheritedResourceIsHeld() {
+func (c *rehearsalCluster) checkPartlyWithheldMatchesHoldNothing() {
 	c.t.Helper()
-	c.patch("app/collector", `{"spec":{"resources":null}}`)
-	c.eventually("wait", "--for=delete", "--timeout=20s", "-n", "shop", "configmap/copy")
-	framework.Eventually(c.t, "the hold of the inherited resource", func() (bool, string) {
-		held := c.output("get", "-n", "shop", "app/collector", "-o", `jsonpath={.status.conditions[?(@.type=="DeletionsHeld")]}`)
-		return strings.Contains(held, "were withheld") && strings.Contains(held, "/inherited"), held
-	})
-	if at := c.output("get", "-n", "shop", "configmap/inherited", "-o", "jsonpath={.metadata.deletionTimestamp}"); strings.TrimSpace(at) != "" {
-		c.t.Errorf("the inherited resource was deleted at %s", at)
-	}
+	c.eventually("wait", "--for=delete", "--timeout=20s", "-n", "shop", "configmap/inherited")
 }
 
 func (c *rehearsalCluster) checkStoredPolicyIsUsed() {

@@ -103,7 +103,7 @@ func TestHeldResourcesSurviveARestore(t *testing.T) {
 				buckets := []string{"generated", "explicit", "inner", "twin"}
 				held := []string{
 					"generated Protected Destroys", "explicit Protected Destroys", "password Together Destroys",
-					"child - Deletes", "inner Protected Destroys", "old Shared Orphans",
+					"child - Deletes", "inner Protected Destroys", "old Shared Destroys",
 				}
 				x := env.Start(original, buckets...)
 				env.Desire(x, map[string]any{"new": env.Cache("twin")})
@@ -132,7 +132,7 @@ func TestHeldResourcesSurviveARestore(t *testing.T) {
 				restored := env.Provider.List()
 
 				env.Desire(x, original)
-				env.WaitHeld(x, "new Shared Orphans")
+				env.WaitHeld(x, "new Shared Destroys")
 				env.WaitReady(x, env.Managed("old"))
 				env.ExpectData(buckets...)
 				env.ExpectIntact(restored...)

@@ -76,7 +76,7 @@ func TestHoldDoesNotChangeHealthy(t *testing.T) {
 }
 
 func TestRenamedResourceIsHeldAsSharedAndPaused(t *testing.T) {
-	for reason, kind := range map[string]schema.GroupVersionKind{"Protected": buckettest.BucketKind, "Shared": buckettest.CacheKind} {
+	for held, kind := range map[string]schema.GroupVersionKind{"Protected Orphans": buckettest.BucketKind, "Shared Destroys": buckettest.CacheKind} {
 		t.Run(kind.Kind, func(t *testing.T) {
 			framework.Scenario(t, func(t *testing.T) {
 				env := holdtest.New(t, framework.AppKind, "0s")
@@ -87,7 +87,7 @@ func TestRenamedResourceIsHeldAsSharedAndPaused(t *testing.T) {
 				original := env.Managed("old")
 				rename := func(from, to string) string {
 					env.Desire(x, named(to))
-					id := env.WaitHeld(x, from+" "+reason+" Orphans")
+					id := env.WaitHeld(x, from+" "+held)
 					env.WaitCondition(x, commonv1.TypeDeletionsHeld, "True", commonv1.ReasonResourcesShared)
 					env.WaitPaused(env.Managed(from))
 					env.WaitCondition(env.Managed(to), "Synced", "True", "ReconcileSuccess")
@@ -101,7 +101,12 @@ func TestRenamedResourceIsHeldAsSharedAndPaused(t *testing.T) {
 					return id
 				}
 				rename("old", "new")
-				env.Prune(x, rename("new", "old"))
+				id := rename("new", "old")
+				if kind == buckettest.CacheKind {
+					env.Prune(env.Managed("new"), xr.OrphanEntry(id))
+					env.WaitHeld(x, "new Shared Orphans")
+				}
+				env.Prune(x, id)
 				env.WaitHeld(x)
 				env.ExpectData("db")
 				env.ExpectIntact(original)
@@ -111,6 +116,23 @@ func TestRenamedResourceIsHeldAsSharedAndPaused(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestPlainPruneDestroysAnUnprotectedSharedResource(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := holdtest.New(t, framework.AppKind, "0s")
+		x := env.Start(map[string]any{"old": env.Database("db"), "old-policy": env.Cache("read")}, "db", "read")
+		env.Desire(x, map[string]any{"new": env.Database("db"), "new-policy": env.Cache("read")})
+		id := env.WaitHeld(x, "old Protected Orphans", "old-policy Shared Destroys")
+		env.WaitPaused(env.Managed("old-policy"))
+
+		env.Prune(x, id)
+		env.WaitHeld(x)
+		env.ExpectData("db")
+		if got := env.Provider.Destroyed(); !slices.Equal(got, []string{"read"}) {
+			t.Errorf("the provider destroyed %q, want only the policy", got)
+		}
+	})
 }
 
 func TestDeletingAnXRRemovesItsPausedTwins(t *testing.T) {
@@ -123,7 +145,7 @@ func TestDeletingAnXRRemovesItsPausedTwins(t *testing.T) {
 			t.Log(policy)
 			x := env.Start(named("old"), "db", "inner")
 			env.Desire(x, named("new"))
-			env.WaitHeld(x, "old Protected Orphans", "old-child Together Deletes", "old-inner Shared Orphans")
+			env.WaitHeld(x, "old Protected Orphans", "old-child Together Deletes", "old-inner Shared Destroys")
 			env.WaitPaused(env.Managed("old"))
 			env.WaitPaused(env.Managed("old-inner"))
 			env.WaitHealthy(x)
@@ -172,7 +194,7 @@ func TestUserIsRemovedAlthoughItsFormerObjectAwaitsAPrune(t *testing.T) {
 					successor = map[string]any{"child": env.Composite("child", successor).Object}
 				}
 				env.Desire(x, successor)
-				env.WaitHeld(x, "old Shared Orphans")
+				env.WaitHeld(x, "old Shared Destroys")
 				env.WaitPaused(env.Managed("old"))
 				env.WaitHealthy(x)
 
