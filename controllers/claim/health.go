@@ -10,6 +10,7 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // compositeSynced returns the Synced condition of a claim that has been applied to its XR. It is
@@ -37,6 +38,9 @@ func (s *scope) compositeSynced() commonv1.Condition {
 func (s *scope) compositeFailed(last commonv1.Condition) commonv1.Condition {
 	c := commonv1.Unknown(commonv1.TypeSynced, commonv1.ReasonCompositeFailed,
 		fmt.Sprintf("XR %q failed to reconcile. Its Synced condition has the cause.", s.composite.GetName()))
+	if refusal := xr.RefusalForClaim(conditionOf(s.composite, commonv1.TypeSynced).Message); refusal != "" {
+		c.Message = refusal
+	}
 	isEdit := last.ObservedGeneration != s.claim.GetGeneration() || last.Status != corev1.ConditionTrue && !last.Same(c)
 	if isEdit && isReady(s.claim) || conditionOf(s.composite, commonv1.TypeStalled).Status == corev1.ConditionTrue {
 		c.Status = corev1.ConditionFalse

@@ -77,6 +77,9 @@ func (c dryRunClient) Get(ctx context.Context, name string, o metav1.GetOptions,
 	if err := c.authorize("get"); err != nil {
 		return nil, err
 	}
+	if _, composed := c.box.readers[c.resource]; !composed && c.resource == crdResource {
+		return c.server().Get(ctx, name, o, subresources...) // The observe stage reads a kind's defaults.
+	}
 	switch current, simulated, err := c.state(ctx, name); {
 	case err != nil:
 		return nil, err

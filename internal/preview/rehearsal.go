@@ -4,6 +4,7 @@
 package preview
 
 import (
+	"errors"
 	"cmp"
 	"context"
 	"fmt"
@@ -27,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 )
 
 // A Takeover describes the operator that would replace Crossplane. All exported fields are required.
@@ -250,9 +252,10 @@ func without(m map[string]string, keys ...string) map[string]string {
 }
 
 // excuseInherited turns a failure into a warning if the XR fails under Crossplane too, because a takeover
-// does not cause it. The XR's changes still count.
+// does not cause it. The XR's changes still count, and so does a refusal, which also stops the
+// resources that Crossplane applies.
 func (w *walk) excuseInherited(box *Sandbox, r *xrResult) {
-	if w.takeover == nil || box.Stored == nil {
+	if w.takeover == nil || box.Stored == nil || errors.Is(r.trial.err, guard.ErrRefused) {
 		return
 	}
 	if message, fails := storedFailure(box.Stored); fails {

@@ -18,10 +18,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
+var crdResource = extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
+
 // applySchema prunes, defaults and validates a custom resource whose namespace does not exist yet.
 func (s *session) applySchema(ctx context.Context, p *proposal) error {
 	name := p.kind.Resource.GroupResource().String()
-	stored, err := s.config.Dynamic.Resource(extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")).Get(ctx, name, metav1.GetOptions{})
+	stored, err := s.config.Dynamic.Resource(crdResource).Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return client.IgnoreNotFound(err) // A built-in kind has no CRD.
 	}

@@ -31,6 +31,10 @@ const (
 	ClientSideManager = "crossplane"
 )
 
+// ExternalNameFieldManager owns an external name that the pipeline has stopped setting, so that no
+// later apply removes it, not even Crossplane's after a rollback.
+const ExternalNameFieldManager = "crosswatch.io/external-name"
+
 // IsOwner reports whether name is the field manager of an XR or of its composed resources.
 func IsOwner(name string) bool { return name == CompositeFieldManager || isComposedManager(name) }
 

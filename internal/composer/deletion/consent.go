@@ -72,12 +72,9 @@ func (a *assessment) under(id string) Decision {
 // protected resource. One mistake usually omits a database with its logins, which a revert could not restore.
 func (a *assessment) includeTogether(verdicts []Verdict) {
 	starts := slices.Concat(append(slices.Collect(maps.Values(a.Elsewhere)), a.protectedStarts(verdicts))...)
-	if a.RenameRefused && !a.Failing {
-		starts = append(starts, a.Now)
-	}
 	for i, c := range a.Candidates {
 		isTogether := func(start time.Time) bool { return a.isTogether(c, start) }
-		if v := &verdicts[i]; a.mayJoin(c, *v) && (slices.ContainsFunc(starts, isTogether) || a.RenameRefused && a.wasHeldAs(c.Objects[0], xr.HoldTogether)) {
+		if v := &verdicts[i]; a.mayJoin(c, *v) && slices.ContainsFunc(starts, isTogether) {
 			v.NeedsConsent, v.Resources[0].Reason = true, cmp.Or(v.Resources[0].Reason, xr.HoldTogether)
 		}
 	}

@@ -97,9 +97,6 @@ type Input struct {
 	// Elsewhere has the starts of the omissions of protected resources, by the UID of the other XR under
 	// that root.
 	Elsewhere map[types.UID][]time.Time
-	// RenameRefused is true if the pipeline desires another external name for a protected resource. That counts
-	// as a protected omission, which starts when the XR stores that it is Failing.
-	RenameRefused, Failing bool
 
 	// Previous is the result of the last decision, or nil. Reverted is true if one of its resources is
 	// desired again.

@@ -186,10 +186,8 @@ func TestHowAHoldEnds(t *testing.T) {
 		"later omission":        {both, confirming(omitting(database(), password(), cache())), "due,due,due,ID=old,db=Destroys,pw=Destroys"},
 		"reverted elsewhere":    {withProtectedElsewhere(omitting(password())), omitting(password()), "grace"},
 		"retired twin":          {withTwin(omitting(password(external))), omitting(password(external, retired), cache(external)), "protected,due,ID=old,pw=Destroys"},
-		"with a refused rename": {Input{Candidates: []Candidate{password()}, RenameRefused: true},
-			Input{Candidates: []Candidate{password(), candidate("later", protect.Unprotected)}, RenameRefused: true, Failing: true}, "protected,due,ID=old,pw=Destroys"},
-		"unreadable elsewhere": {withProtectedElsewhere(omitting(password())), omitting(password(unknown)), "incomplete+protected,ID=old,pw=Destroys"},
-		"unreadable":           {twin, confirming(omitting(cache(external, unknown))), "incomplete,ID=old,cache=Orphans"},
+		"unreadable elsewhere":  {withProtectedElsewhere(omitting(password())), omitting(password(unknown)), "incomplete+protected,ID=old,pw=Destroys"},
+		"unreadable":            {twin, confirming(omitting(cache(external, unknown))), "incomplete,ID=old,cache=Orphans"},
 		"more below a nested": {omitting(nested(database())), confirming(omitting(nested(database(), cache()))),
 			"protected,ID=new,nested=Deletes,db=Destroys,cache=Destroys"},
 	} {

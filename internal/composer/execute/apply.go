@@ -12,7 +12,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -30,22 +29,31 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 )
 
 // ReasonInvalidResource is the reason of the warning about a resource that the API server rejects.
 const ReasonInvalidResource = "InvalidResource"
 
 // Resources are applied in stages, so that an object does not race with one that its admission or
-// its Pods depend on.
+// its Pods depend on. Changes of addresses come first, because a newer version of such an object can
+// still cause a refusal.
 const (
-	stageNamespaces = iota
+	stageAddresses = iota
+	stageNamespaces
 	stagePrerequisites
 	stageOther
 	stageCount
 )
 
-func stageOf(kind schema.GroupKind) int {
-	switch kind.String() {
+func (e *executor) stageOf(t *task) int {
+	if t.observed != nil {
+		update := guard.Update{Live: t.observed.Object, Desired: t.resource.Object}
+		if len(update.AddressChanges(e.trace.Observed.ConfigDefaults)) > 0 {
+			return stageAddresses
+		}
+	}
+	switch t.resource.Ref.GVK.GroupKind().String() {
 	case "Namespace":
 		return stageNamespaces
 	case "ConfigMap", "Secret", "ServiceAccount", "LimitRange", "ResourceQuota",
@@ -76,6 +84,7 @@ type task struct {
 	// update that may still be confirmed, and unplanned if the plan had not seen it.
 	deferred, waiting, unplanned bool
 	keptName                     bool // the pipeline has stopped setting an external name that stays
+	refusal error
 }
 
 // apply applies every planned resource. It continues after an error, so that a consequent failure
@@ -87,7 +96,7 @@ func (e *executor) apply(ctx context.Context) error {
 	for _, res := range resources {
 		t := &task{resource: res, observed: observed[render.IdentityOf(res.Ref)], err: cmp.Or(res.Err, res.Conflict)}
 		if tasks[res] = t; t.err == nil && res.SameAs == nil {
-			stage := stageOf(res.Ref.GVK.GroupKind())
+			stage := e.stageOf(t)
 			stages[stage] = append(stages[stage], t)
 		}
 	}
@@ -100,8 +109,10 @@ func (e *executor) apply(ctx context.Context) error {
 			t.writes.Flush()
 		}
 	}
+	refusals := make([]error, 0, len(resources))
 	for _, res := range resources {
 		e.record(tasks[res])
+		refusals = append(refusals, tasks[res].refusal)
 		t := tasks[cmp.Or(res.SameAs, res)]
 		// A failed update leaves the existing resource as ready as the pipeline found it. As in
 		// Crossplane, the pipeline also decides for an invalid resource.
@@ -113,7 +124,7 @@ func (e *executor) apply(ctx context.Context) error {
 			Name: res.Name, Ref: res.Ref, Ready: res.Ready && (t.err == nil || t.invalid || stored != nil), Object: stored, Err: t.err, Waiting: t.waiting,
 		})
 	}
-	return nil
+	return guard.Refuse(refusals)
 }
 
 // prepare builds the request. It is separate from send because Objects need not be safe for
@@ -132,13 +143,13 @@ func (e *executor) prepare(ctx context.Context, t *task, objects cluster.Objects
 // maxApplyAttempts limits the attempts to apply a resource that another controller keeps updating.
 const maxApplyAttempts = 10
 
-// send makes the task's API requests, if any are needed. Of the executor, it modifies only xrDeleted.
+// send makes the task's API requests, if any are needed. Of the executor, it modifies only xrDeleted and refused.
 //
 // An update is conditional on the version whose owner references were checked. Otherwise it could
 // restore a reference that the garbage collector has just removed to orphan the object.
 func (e *executor) send(ctx context.Context, t *task) {
 	ctx = t.writes.Capture(ctx)
-	for attempt := 1; t.err == nil && !e.xrDeleted.Load(); attempt++ {
+	for attempt := 1; t.err == nil && !e.xrDeleted.Load() && !e.refused.Load(); attempt++ {
 		if t.err = e.sendOnce(ctx, t); !patch.IsStale(t.err) || attempt == maxApplyAttempts {
 			return
 		}

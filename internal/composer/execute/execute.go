@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package execute is the stage that writes. It sends the writes of a plan in their order, and refuses one whose
-// object has changed in a way that package guard forbids. A failure to write one resource does not affect the others.
+// object has changed in a way that package guard forbids. A refused address ends all writes. Any other failure to
+// write one resource does not affect the others.
 package execute
 
 import (
@@ -35,6 +36,8 @@ type executor struct {
 	// xrDeleted is set by a concurrent apply that finds the XR deleted. No further apply is sent,
 	// because it could restore an owner reference that the garbage collector has removed.
 	xrDeleted atomic.Bool
+	// refused is set by a concurrent apply that would change a protected address. It ends all writes.
+	refused atomic.Bool
 }
 
 // Plan executes the plan of a pipeline. It returns adopt.ErrOwnerDeleted if it finds that the XR was deleted.

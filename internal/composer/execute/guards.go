@@ -8,8 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
-	"strings"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -18,17 +17,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
-	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
-
-// externalNameFieldManager owns an external name that the pipeline has stopped setting, so that no later
-// apply removes it, not even Crossplane's after a rollback.
-const externalNameFieldManager = "crosswatch.io/external-name"
-
-var externalNamePath = []string{"metadata", "annotations", v1.AnnotationExternalName}
 
 func updateOf(req apply.Request) guard.Update {
 	return guard.Update{Live: req.Live, Desired: req.Object, Manager: req.FieldManager}
@@ -40,7 +31,7 @@ func (e *executor) guardUpdate(ctx context.Context, t *task, req apply.Request) 
 	if req.Live == nil || e.trace.Job.Mode == model.Crossplane {
 		return req, nil
 	}
-	if req, err = e.guardExternalName(ctx, t, req); err != nil || t.deferred || !updateOf(req).IsDestructive() {
+	if req, err = e.guardAddress(ctx, t, req); err != nil || t.deferred || !updateOf(req).IsDestructive() {
 		return req, err
 	}
 	verdict, planned := e.trace.Plan.Guards.Updates[req.Live.GetUID()]
@@ -54,32 +45,54 @@ func (e *executor) guardUpdate(ctx context.Context, t *task, req apply.Request) 
 		"To confirm the update, change the policy with `kubectl edit %s`", t.resource.Ref, verdict, model.KubectlTarget(t.resource.Ref))
 }
 
-func (e *executor) guardExternalName(ctx context.Context, t *task, req apply.Request) (apply.Request, error) {
-	if guard.ExternalNameOf(req.Live) != "" && guard.ExternalNameOf(req.Object) == "" && protect.IsManaged(req.Live) {
-		req.Object = withoutEmptyExternalName(req.Object)
-	}
-	if !updateOf(req).Abandons() {
+// guardAddress repeats the plan's check, because the object may have changed since.
+func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request) (apply.Request, error) {
+	req.Object = withoutEmptyExternalName(req)
+	verdict := updateOf(req).CheckAddress(e.trace.Observed.ConfigDefaults)
+	dropsName := updateOf(req).DropsName()
+	if verdict.IsZero() && !dropsName {
 		return req, nil
 	}
-	n := &model.Node{Observation: cmp.Or(t.observed, &render.Observation{Name: t.resource.Name, Ref: t.resource.Ref, Resource: req.Resource, Object: req.Live})}
-	switch updateOf(req).Rename(guard.AddressClassOf(&e.trace.Job, e.trace.Observed.Rules, n), e.trace.Plan.Guards) {
-	case guard.AllowRename:
-	case guard.KeepName:
+	node := model.Overwrite{Resource: t.resource, Live: req.Live, Observed: t.observed}.Node()
+	class := guard.AddressClassOf(&e.trace.Job, e.trace.Observed.Rules, node)
+	if class == protect.Protected {
+		if len(verdict.Refused) > 0 {
+			e.refuse(t, verdict.Refused)
+			return req, nil
+		}
+		for _, c := range verdict.Ignored {
+			req.Object = without(req.Object, c.AddressPart)
+		}
+	}
+	if dropsName && (class == protect.Protected || class == protect.Unprotected && e.trace.Plan.Guards.KeepsNames) {
 		return e.keepExternalName(ctx, t, req)
-	case guard.RefuseRename:
-		t.deferred = true
-		return req, e.refuseRename(n, guard.ExternalNameOf(req.Live), guard.ExternalNameOf(req.Object))
-	case guard.DeferRename:
-		t.deferred = true
 	}
 	return req, nil
 }
 
+// refuse skips the update. It also stops the XR, except in a teardown, or if the pipeline returned
+// the values that it observed: its next run may return the stored ones.
+func (e *executor) refuse(t *task, changes []guard.Change) {
+	t.deferred = true
+	isNew := func(c guard.Change) bool { return t.observed == nil || c.To != c.In(t.observed.Object) }
+	if !e.trace.Job.XR.IsDeleting() && slices.ContainsFunc(changes, isNew) {
+		t.refusal = guard.Refusal(e.trace, t.resource, changes)
+		e.refused.Store(true)
+	}
+}
+
 // withoutEmptyExternalName treats an empty name as omitted. A provider would fill it in after each apply.
-func withoutEmptyExternalName(obj *unstructured.Unstructured) *unstructured.Unstructured {
-	if _, found, _ := unstructured.NestedFieldNoCopy(obj.Object, externalNamePath...); found {
+func withoutEmptyExternalName(req apply.Request) *unstructured.Unstructured {
+	if guard.ExternalNameOf(req.Live) != "" && guard.ExternalNameOf(req.Object) == "" && protect.IsManaged(req.Live) {
+		return without(req.Object, protect.ExternalName)
+	}
+	return req.Object
+}
+
+func without(obj *unstructured.Unstructured, part *protect.AddressPart) *unstructured.Unstructured {
+	if _, found, _ := unstructured.NestedFieldNoCopy(obj.Object, part.Path...); found {
 		obj = obj.DeepCopy()
-		unstructured.RemoveNestedField(obj.Object, externalNamePath...)
+		unstructured.RemoveNestedField(obj.Object, part.Path...)
 	}
 	return obj
 }
@@ -90,55 +103,15 @@ func (e *executor) keepExternalName(ctx context.Context, t *task, req apply.Requ
 	t.keptName = true
 	if e.trace.Job.IsPreview() { // A dry run would not see the second owner.
 		req.Object = req.Object.DeepCopy()
-		return req, unstructured.SetNestedField(req.Object.Object, name, externalNamePath...)
+		return req, unstructured.SetNestedField(req.Object.Object, name, protect.ExternalName.Path...)
 	}
 	keep := req
-	keep.Object, keep.FieldManager, keep.Always = cluster.IdentityOnly(req.Live), externalNameFieldManager, true
+	keep.Object, keep.FieldManager, keep.Always = cluster.IdentityOnly(req.Live), v1.ExternalNameFieldManager, true
 	keep.Object.SetAnnotations(map[string]string{v1.AnnotationExternalName: name})
 	if req.Live, _, err = e.client.Applier.Apply(ctx, keep); err != nil {
 		return req, fmt.Errorf("cannot keep the external name of %s: %w", t.resource.Ref, err)
 	}
 	return req, nil
-}
-
-func (e *executor) refuseRename(n *model.Node, stored, desired string) error {
-	if desired == guard.ExternalNameOf(n.Object) {
-		return nil // The pipeline has yet to observe the stored name, which it may return.
-	}
-	return renameError(n.Ref, stored, desired, e.printableName(desired, stored))
-}
-
-// printableName redacts a desired external name, which may come from a Secret. It spares the parts that
-// are in the XR or in a stored external name, because connection details often repeat those.
-func (e *executor) printableName(desired, stored string) string {
-	x := e.trace.Job.XR
-	public := []string{stored, x.GetNamespace(), x.GetName(), fmt.Sprint(x.Object["spec"]), guard.ExternalNameOf(x.Unstructured)}
-	for _, o := range e.trace.Observed.Observed {
-		if protect.IsManaged(o.Object) {
-			public = append(public, guard.ExternalNameOf(o.Object))
-		}
-	}
-	return e.trace.Desired.Pipeline.Secrets.TextExcept(desired, public...)
-}
-
-func renameError(ref dependency.Reference, stored, desired, printable string) error {
-	argument := shellQuote(desired)
-	if printable != desired {
-		argument = "<new name>"
-	}
-	return redact.SafeError(fmt.Sprintf("cannot change the external name of the protected %s from %q to %q, which would abandon its data: "+
-		"revert the change, omit the name if the provider assigns it, or confirm it with `kubectl annotate %s --overwrite %s=%s`",
-		ref, stored, printable, model.KubectlTarget(ref), v1.AnnotationExternalName, argument))
-}
-
-var shellWord = regexp.MustCompile(`^[\w./:@-]+$`)
-
-// shellQuote keeps a tenant's input from adding to a command that an administrator copies.
-func shellQuote(word string) string {
-	if shellWord.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 // recordGuards adds the effects of guardUpdate to the results.

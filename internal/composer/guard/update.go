@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -86,44 +85,4 @@ func withSpec(obj *unstructured.Unstructured, fields map[string]any) *unstructur
 }
 
 // ExternalNameOf returns the object's external name, or "".
-func ExternalNameOf(obj *unstructured.Unstructured) string {
-	name, _, _ := unstructured.NestedString(obj.Object, "metadata", "annotations", v1.AnnotationExternalName)
-	return name
-}
-
-// Abandons reports whether the update would point a managed resource away from an external resource.
-func (u Update) Abandons() bool {
-	stored, desired := ExternalNameOf(u.Live), ExternalNameOf(u.Desired)
-	return stored != "" && stored != desired && protect.IsManaged(u.Live) &&
-		(desired != "" || u.hasApplied("metadata", "annotations", v1.AnnotationExternalName)) && !protect.MayRename(u.Live, u.Desired)
-}
-
-// A Rename is the verdict on an update that abandons an external resource.
-type Rename uint8
-
-const (
-	// AllowRename applies the update as it is.
-	AllowRename Rename = iota
-	// KeepName applies the update, but keeps the external name that it omits.
-	KeepName
-	// RefuseRename fails the resource.
-	RefuseRename
-	// DeferRename skips the update, while a protected resource reports the failure.
-	DeferRename
-)
-
-// Rename leaves a protected managed resource on its external resource, and the others of the XR while it
-// does that: the mistake that renames a database usually renames its logins too.
-func (u Update) Rename(class protect.Class, guards model.Guards) Rename {
-	switch {
-	case class == protect.Exempt:
-		return AllowRename
-	case ExternalNameOf(u.Desired) == "" && (class == protect.Protected || guards.KeepsNames):
-		return KeepName
-	case class == protect.Protected:
-		return RefuseRename
-	case guards.RefusesNames:
-		return DeferRename
-	}
-	return AllowRename
-}
+func ExternalNameOf(obj *unstructured.Unstructured) string { return protect.ExternalName.In(obj) }

@@ -44,10 +44,16 @@ type Observed struct {
 
 	// Adoptable has the objects that exist under a desired name, and that the pipeline did not observe.
 	Adoptable map[render.Identity]*unstructured.Unstructured
+	// ConfigDefaults has only the kinds for which the pipeline has stopped naming a ProviderConfig.
+	ConfigDefaults ConfigDefaults
 	// Rules are compiled from the ProtectionPolicies whose resource versions are in Policies, by name.
 	Rules    *protect.Rules
 	Policies map[string]string
 }
+
+// ConfigDefaults has the values that CRDs give to the omitted fields of spec.providerConfigRef, by
+// kind and field.
+type ConfigDefaults map[schema.GroupVersionKind]map[string]string
 
 // A Rediscovery is an unreferenced object, and the resource name that desires it.
 type Rediscovery struct {
@@ -76,6 +82,21 @@ func (o *Observed) ByIdentity() map[render.Identity]*render.Observation {
 	return index
 }
 
+// Overwrites pairs the resources of custom kinds that can be applied with their existing objects.
+func (o *Observed) Overwrites(resources []*render.Resource) (found []Overwrite) {
+	observed := o.ByIdentity()
+	for _, res := range resources {
+		u := Overwrite{Resource: res, Live: o.Adoptable[render.IdentityOf(res.Ref)], Observed: observed[render.IdentityOf(res.Ref)]}
+		if u.Observed != nil {
+			u.Live = u.Observed.Object
+		}
+		if u.Live != nil && res.Err == nil && res.Conflict == nil && res.SameAs == nil && IsCustom(res.Ref) {
+			found = append(found, u)
+		}
+	}
+	return found
+}
+
 // Desired is the result of the run stage. It is partial after an error.
 type Desired struct {
 	Pipeline pipeline.Output
@@ -101,6 +122,16 @@ type Needs struct {
 type Overwrite struct {
 	*render.Resource
 	Live *unstructured.Unstructured
+	// Observed is the object as the pipeline received it, or nil if the XR would adopt it.
+	Observed *render.Observation
+}
+
+// Node returns the object in the form that protection rules classify.
+func (u Overwrite) Node() *Node {
+	if u.Observed != nil {
+		return &Node{Observation: u.Observed}
+	}
+	return &Node{Observation: &render.Observation{Name: u.Name, Ref: u.Ref, Object: u.Live}}
 }
 
 // Surroundings are the objects beyond an XR's own on which a decision depends. Only those that Needs asks

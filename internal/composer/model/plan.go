@@ -55,7 +55,7 @@ type Plan struct {
 	Dependencies []dependency.Reference
 	// Wake is when the plan changes without an event, or zero.
 	Wake time.Time
-	// Warnings are not redacted.
+	// Warnings are redacted.
 	Warnings []pipeline.Result
 }
 
@@ -165,9 +165,9 @@ var ErrWaiting = errors.New("the update is not confirmed yet")
 type Guards struct {
 	// Updates has nil for each object that may stop orphaning its external resource, and otherwise the obstacle.
 	Updates map[types.UID]error
-	// KeepsNames is true if a protected resource keeps an external name that the pipeline omits or changes, and
-	// RefusesNames if the pipeline changes one.
-	KeepsNames, RefusesNames bool
+	// KeepsNames is true if a protected resource keeps an external name that the pipeline omits. The
+	// XR's other resources then keep theirs, because the same mistake usually affects the logins.
+	KeepsNames bool
 }
 
 // Memory is what one plan passes to the next. It is not persisted: losing it can delay a deletion, but never

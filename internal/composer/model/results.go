@@ -11,6 +11,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // Results is the result of the execute stage. It is partial after an error.
@@ -78,14 +79,39 @@ type Trace struct {
 
 // Messages returns the functions' results, followed by the warnings of the later stages. All are redacted.
 func (t *Trace) Messages() []pipeline.Result {
-	warnings := slices.Concat(t.Plan.Warnings, t.Results.Warnings)
+	warnings := slices.Clone(t.Results.Warnings)
 	if t.Desired.Draft != nil {
 		warnings = slices.Concat(t.Desired.Draft.Results, warnings)
 	}
 	for i := range warnings {
 		warnings[i].Message = t.Desired.Pipeline.Secrets.Text(warnings[i].Message)
 	}
-	return slices.Concat(t.Desired.Pipeline.Results, warnings)
+	return slices.Concat(t.Desired.Pipeline.Results, warnings, t.Plan.Warnings)
+}
+
+// PublicNames returns the names of the XR, of its objects and of their connection Secrets, and the
+// stored addresses. Connection details often repeat them, which does not make them secret.
+func (t *Trace) PublicNames() []string {
+	x := t.Job.XR
+	names := []string{x.GetNamespace(), x.GetName(), protect.ExternalName.In(x.Unstructured)}
+	addSecret := func(obj *unstructured.Unstructured) {
+		if secret, ok := protect.ConnectionSecret(obj); ok {
+			names = append(names, secret.String())
+		}
+	}
+	for _, o := range t.Observed.Observed {
+		names = append(names, o.Name, o.Ref.String())
+		addSecret(o.Object)
+		for _, part := range protect.AddressOf(o.Object) {
+			names = append(names, part.In(o.Object))
+		}
+	}
+	if t.Desired.Draft != nil {
+		for _, res := range t.Desired.Draft.Resources {
+			addSecret(res.Object)
+		}
+	}
+	return names
 }
 
 // Required returns the XR's requirements. They are complete only on success.

@@ -45,6 +45,9 @@ func Targets(ctx context.Context, c *cluster.Client, job *model.Job, known model
 	}
 	var err error
 	if o.Rules, o.Policies, err = readRules(ctx, c); err == nil {
+		err = o.observeDefaults(ctx)
+	}
+	if err == nil {
 		err = c.Host.ValidateCaches(ctx, false)
 	}
 	return o.result(), err

@@ -33,8 +33,8 @@ type omission struct {
 func (o *omission) top() *render.Observation { return o.nodes[0].Observation }
 
 // decideDeletions decides which of the undesired objects are deleted now, and updates the queue in the memory.
-func (p *planner) decideDeletions(undesired []*render.Observation, renameRefused bool) (*model.Deletions, []omission) {
-	d := &model.Deletions{Facts: p.gatherFacts(undesired, renameRefused), Undesired: p.Delete, Nested: p.nestedWithHolds()}
+func (p *planner) decideDeletions(undesired []*render.Observation) (*model.Deletions, []omission) {
+	d := &model.Deletions{Facts: p.gatherFacts(undesired), Undesired: p.Delete, Nested: p.nestedWithHolds()}
 	if p.Job.IsPreview() { // A preview decides as if the grace period had passed, and all watches were current.
 		d.Decision, d.SuggestedMoves = deletion.Decide(d.Facts), p.Desired.Draft.SuggestMoves(p.Match)
 	} else {

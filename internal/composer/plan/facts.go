@@ -27,7 +27,7 @@ import (
 
 // gatherFacts returns the input of deletion.Decide, except for the grace periods. The candidates are in the order
 // of the undesired objects.
-func (p *planner) gatherFacts(undesired []*render.Observation, renameRefused bool) deletion.Input {
+func (p *planner) gatherFacts(undesired []*render.Observation) deletion.Input {
 	x := p.Job.XR
 	in := deletion.Input{Now: p.Now, Window: p.Job.GracePeriod, Next: xr.Hold{XR: xr.ObjectID{UID: x.GetUID()}}}
 	if len(undesired) == 0 {
@@ -35,7 +35,6 @@ func (p *planner) gatherFacts(undesired []*render.Observation, renameRefused boo
 	}
 	in.Teardown, in.Previous, in.Confirmed, in.Remaining = x.IsDeleting(), p.Job.Hold, xr.PruneEntries(x.Unstructured), deletion.Twins{}
 	in.Next = xr.Hold{ID: p.HoldID, XR: xr.IDOf(x.Unstructured), Composition: p.Job.Revision.Labels[v1.LabelCompositionName]}
-	in.RenameRefused, in.Failing = renameRefused, conditionOf(x.Unstructured, commonv1.TypeSynced).Reason == commonv1.ReasonReconcileError
 	starts := map[types.UID]time.Time{}
 	for _, d := range x.Records().Deletions {
 		starts[d.UID] = d.StartedAt.Time

@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 )
 
 // Input holds all that a plan depends on. Make does not modify it.
@@ -43,7 +44,7 @@ type planner struct {
 }
 
 // Make returns the plan of an XR whose pipeline has completed. It fails if applying the desired state could
-// duplicate a resource, or exceed a limit.
+// duplicate a resource, exceed a limit, or change the address of a protected resource.
 func Make(in Input) (model.Plan, error) {
 	match, err := in.Desired.Draft.Match(in.Observed.State)
 	if err != nil {
@@ -53,15 +54,18 @@ func Make(in Input) (model.Plan, error) {
 		return model.Plan{Memory: in.Memory}, fmt.Errorf("the XR would have more than %d composed resources: split it into nested XRs, or raise --max-composed-resources", limit)
 	}
 	p := &planner{Input: in, Match: match, around: cmp.Or(in.Surroundings, &model.Surroundings{})}
-	observed := in.Observed.ByIdentity()
-	undesired, overwrites := p.undesired(), p.mayBeDestructive(observed)
+	updates := p.overwrites()
+	checked := p.checkAddresses(updates)
+	if err := guard.Refuse(checked.refusals); err != nil {
+		return model.Plan{Memory: in.Memory}, err
+	}
+	undesired, overwrites := p.undesired(), p.mayBeDestructive(updates)
 	if needs := p.needs(undesired, overwrites); needs != nil && in.Surroundings == nil {
 		return model.Plan{Needs: needs, Memory: in.Memory}, nil
 	}
 
-	guards := p.findRenames(observed)
-	guards.Updates = p.decideUpdates(overwrites)
-	deletions, omissions := p.decideDeletions(undesired, guards.RefusesNames)
+	guards := model.Guards{Updates: p.decideUpdates(overwrites), KeepsNames: checked.keepsNames}
+	deletions, omissions := p.decideDeletions(undesired)
 	ends := p.endsTeardown(deletions)
 	if irreversible := p.wait.irreversible; irreversible != nil {
 		irreversible.Inputs = p.inputs()
@@ -72,7 +76,7 @@ func Make(in Input) (model.Plan, error) {
 	plan := model.Plan{
 		Memory: p.Memory, Deletions: deletions, Removals: p.removals(deletions, omissions), References: p.references(omissions),
 		Apply: p.Apply, Guards: guards, Resumes: p.resumes(), Secret: p.connectionSecret(),
-		EndsTeardown: ends, EndsReselection: p.endsReselection(deletions), Warnings: p.warnings(),
+		EndsTeardown: ends, EndsReselection: p.endsReselection(deletions), Warnings: p.redacted(slices.Concat(checked.warnings, p.warnings())),
 	}
 	plan.Dependencies, plan.Wake = p.dependencies(plan.Secret), p.wait.wake
 	return plan, nil

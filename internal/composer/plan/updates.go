@@ -4,35 +4,32 @@
 package plan
 
 import (
-	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// Two updates destroy data: one that changes an external name, and a destructive one, after which deleting a
-// managed resource would destroy the external resource that it would orphan now. The second is confirmed like a
-// deletion. Until then, no part of it is applied.
+// After a destructive update, deleting a managed resource would destroy the external resource that
+// it would orphan now. It is confirmed like a deletion. Until then, no part of it is applied.
 
-// mayBeDestructive returns the planned updates that look destructive.
-func (p *planner) mayBeDestructive(observed map[render.Identity]*render.Observation) (found []model.Overwrite) {
+// overwrites returns the planned updates of objects that may be managed resources.
+func (p *planner) overwrites() []model.Overwrite {
+	return slices.DeleteFunc(p.Observed.Overwrites(p.Apply), func(u model.Overwrite) bool { return p.existing(u).MustNotApply() })
+}
+
+func (p *planner) existing(u model.Overwrite) guard.Existing {
+	return guard.Existing{State: &p.Observed.State, Ref: u.Ref, Object: u.Live}
+}
+
+// mayBeDestructive returns the updates that look destructive.
+func (p *planner) mayBeDestructive(updates []model.Overwrite) (found []model.Overwrite) {
 	manager := model.FieldManagerOf(p.Job.XR)
-	for _, res := range p.Apply {
-		live := p.Observed.Adoptable[render.IdentityOf(res.Ref)]
-		if o := observed[render.IdentityOf(res.Ref)]; o != nil {
-			live = o.Object
-		}
-		if live == nil || cmp.Or(res.Err, res.Conflict) != nil || res.SameAs != nil || !model.IsCustom(res.Ref) {
-			continue
-		}
-		existing := guard.Existing{State: &p.Observed.State, Ref: res.Ref, Object: live}
-		if (guard.Update{Live: live, Desired: res.Object, Manager: manager}).IsDestructive() && !existing.MustNotApply() {
-			found = append(found, model.Overwrite{Resource: res, Live: live})
+	for _, u := range updates {
+		if (guard.Update{Live: u.Live, Desired: u.Object, Manager: manager}).IsDestructive() {
+			found = append(found, u)
 		}
 	}
 	return found
@@ -66,20 +63,4 @@ func (p *planner) decideUpdates(overwrites []model.Overwrite) map[types.UID]erro
 		}
 	}
 	return verdicts
-}
-
-// findRenames looks at all resources before any write, because the mistake that renames a database usually renames
-// or omits its logins too.
-func (p *planner) findRenames(observed map[render.Identity]*render.Observation) (guards model.Guards) {
-	for _, res := range p.Apply {
-		o, desired := observed[render.IdentityOf(res.Ref)], guard.ExternalNameOf(res.Object)
-		if o == nil || guard.ExternalNameOf(o.Object) == desired {
-			continue
-		}
-		update := guard.Update{Live: o.Object, Desired: res.Object, Manager: model.FieldManagerOf(p.Job.XR)}
-		if update.Abandons() && guard.AddressClassOf(&p.Job, p.Observed.Rules, &model.Node{Observation: o}) == protect.Protected {
-			guards.KeepsNames, guards.RefusesNames = true, guards.RefusesNames || desired != ""
-		}
-	}
-	return guards
 }

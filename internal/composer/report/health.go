@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 )
 
 // assessHealth returns Healthy, the progress condition, and when they change without an event. The conditions
@@ -88,12 +89,11 @@ func (w *writer) readinessVerdict(r model.Applied) health.Verdict {
 // edit. Pipelines often return a fatal result, or desire an invalid resource, until another resource
 // has provided a value.
 func (w *writer) stalledReason(synced commonv1.Condition, isReady bool) string {
-	fatal, isFatal := errors.AsType[*pipeline.FatalError](w.Failure)
 	isCreating := !isReady && len(w.client.XR.Latest.ResourceRefs()) > 0
 	switch {
 	case w.Unreadable:
 		return commonv1.ReasonLimitExceeded
-	case isFatal && !fatal.MissingInput && !isCreating:
+	case needsEdit(w.Failure) && !isCreating:
 		return commonv1.ReasonFatalResult
 	case slices.ContainsFunc(w.Results.Resources, func(r model.Applied) bool { return r.Object != nil && apierrors.IsInvalid(r.Err) }):
 		return commonv1.ReasonInvalidUpdate
@@ -101,6 +101,12 @@ func (w *writer) stalledReason(synced commonv1.Condition, isReady bool) string {
 		return commonv1.ReasonPipelineUnavailable
 	}
 	return ""
+}
+
+// needsEdit reports whether the failure is a refusal, or a fatal result despite complete inputs.
+func needsEdit(failure error) bool {
+	fatal, isFatal := errors.AsType[*pipeline.FatalError](failure)
+	return isFatal && !fatal.MissingInput || errors.Is(failure, guard.ErrRefused)
 }
 
 // StallDelay gives a deployment tool time to apply the objects that a ready XR refers to.

@@ -208,7 +208,7 @@ func isRelevantEntry(entry map[string]any, finalizers []string) bool {
 	isClaim := slices.Contains(finalizers, v1.FinalizerClaim)
 	isXR := isClaim || slices.Contains(finalizers, v1.FinalizerComposite)
 	manager, _ := entry["manager"].(string)
-	if manager == v1.ClaimFieldManager || isClaim && manager == gitops.ArgoManager {
+	if manager == v1.ClaimFieldManager || manager == v1.ExternalNameFieldManager || isClaim && manager == gitops.ArgoManager {
 		return true
 	}
 	if entry["operation"] != string(metav1.ManagedFieldsOperationApply) {

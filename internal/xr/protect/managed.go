@@ -89,13 +89,6 @@ func OrphanSpec(obj *unstructured.Unstructured) (spec map[string]any, ok bool) {
 	return spec, len(spec) > 0
 }
 
-// MayRename reports whether an update can give a stored MR another external name without abandoning data:
-// the MR only observes, before and after, or has only ever failed to create its external resource.
-func MayRename(stored, desired *unstructured.Unstructured) bool {
-	observesAnother := onlyObserves(stored) && onlyObserves(desired) && desired.GetAnnotations()[v1.AnnotationExternalName] != ""
-	return observesAnother || wasNeverCreated(stored)
-}
-
 func onlyObserves(obj *unstructured.Unstructured) bool {
 	if hasObjectPolicy(obj) {
 		return specString(obj, objectPolicy) == "Observe"

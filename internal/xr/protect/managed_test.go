@@ -70,7 +70,7 @@ func TestOrphaning(t *testing.T) {
 	}
 }
 
-func TestMayRename(t *testing.T) {
+func TestMayChangeAddress(t *testing.T) {
 	t.Parallel()
 	const (
 		manages  = "managementPolicies: ['*']"
@@ -98,16 +98,16 @@ func TestMayRename(t *testing.T) {
 		"restored without its status":    {manages, manages, failed, "", false},
 	} {
 		stored := object(t, bucket+", metadata: {annotations: {"+tc.annotations+"}}, spec: {"+tc.stored+"}, status: {"+tc.status+"}")
-		if got := MayRename(stored, object(t, bucket+", metadata: {annotations: {crossplane.io/external-name: b}}, spec: {"+tc.desired+"}")); got != tc.want {
+		if got := MayChangeAddress(stored, object(t, bucket+", metadata: {annotations: {crossplane.io/external-name: b}}, spec: {"+tc.desired+"}")); got != tc.want {
 			t.Errorf("%s: got %t, want %t", name, got, tc.want)
 		}
 	}
 	observer := object(t, bucket+", spec: {"+observes+"}")
-	if MayRename(observer, observer) {
+	if MayLoseName(observer) {
 		t.Error("an observer may lose its name")
 	}
 	unreachable := object(t, bucket+", metadata: {finalizers: [a]}, spec: {"+manages+"}, status: {conditions: [{type: Synced, status: 'False', reason: ReconcileError}]}")
-	if MayRename(unreachable, unreachable) {
+	if MayChangeAddress(unreachable, unreachable) {
 		t.Error("a restored resource whose provider cannot connect may be renamed")
 	}
 }

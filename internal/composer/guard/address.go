@@ -1,0 +1,107 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package guard
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// Informers cache only the managed fields of the operator and of Crossplane. The rules in this file
+// therefore ask whether a pipeline owns a field, and never who else does.
+
+// A Change is a part of an address that an update replaces. To is empty if it removes the part.
+type Change struct {
+	*protect.AddressPart
+	From, To string
+}
+
+// An AddressVerdict says how a protected managed resource keeps its address in an update.
+type AddressVerdict struct {
+	// Refused lists the changes that forbid the update.
+	Refused []Change
+	// Ignored lists the parts that the apply must leave out: those that are desired as empty, and an
+	// external name that another field manager wrote.
+	Ignored []Change
+}
+
+// CheckAddress returns the verdict for a protected object. It is zero unless that is an MR.
+func (u Update) CheckAddress(defaults model.ConfigDefaults) (v AddressVerdict) {
+	for _, c := range u.AddressChanges(defaults) {
+		if c.AddressPart == protect.ExternalName && !u.pipelineChoseName() {
+			v.Ignored = append(v.Ignored, c)
+		} else {
+			v.Refused = append(v.Refused, c)
+		}
+	}
+	for _, part := range protect.AddressOf(u.Live) {
+		value, found, _ := unstructured.NestedFieldNoCopy(u.Desired.Object, part.Path...)
+		if found && (value == nil || value == "") && part.In(u.Live) != "" {
+			v.Ignored = append(v.Ignored, Change{AddressPart: part, From: part.In(u.Live)})
+		}
+	}
+	if v.IsZero() || protect.MayChangeAddress(u.Live, u.Desired) {
+		return AddressVerdict{}
+	}
+	return v
+}
+
+// IsZero reports whether the update can be applied as it is.
+func (v AddressVerdict) IsZero() bool { return len(v.Refused)+len(v.Ignored) == 0 }
+
+// AddressChanges returns all changes, including allowed ones, except an omitted external name.
+func (u Update) AddressChanges(defaults model.ConfigDefaults) (changes []Change) {
+	for _, part := range protect.AddressOf(u.Live) {
+		value := part.In(u.Desired)
+		if value == "" {
+			if part == protect.ExternalName || !u.removes(part) {
+				continue
+			}
+			value = defaults[u.Desired.GroupVersionKind()][part.ConfigField()]
+		}
+		if part.Changes(u.Live, value) {
+			changes = append(changes, Change{AddressPart: part, From: part.In(u.Live), To: value})
+		}
+	}
+	return changes
+}
+
+// NeedsDefaults reports whether the verdict depends on the ConfigDefaults of the object's kind.
+func (u Update) NeedsDefaults() bool {
+	return slices.ContainsFunc(protect.AddressOf(u.Live), func(part *protect.AddressPart) bool {
+		return part.ConfigField() != "" && u.removes(part)
+	})
+}
+
+// DropsName reports whether the update would remove the name of an MR's external resource.
+func (u Update) DropsName() bool {
+	return protect.IsManaged(u.Live) && u.removes(protect.ExternalName) && !protect.MayLoseName(u.Live)
+}
+
+// removes reports whether the update omits a stored part that a pipeline applied. That includes the
+// fields of another XR and of Crossplane's client-side composition, which the apply takes over.
+func (u Update) removes(part *protect.AddressPart) bool {
+	if part.In(u.Desired) != "" || part.In(u.Live) == "" {
+		return false
+	}
+	return slices.ContainsFunc(xr.ManagedFields(u.Live), func(e xr.ManagedFieldsEntry) bool {
+		composedClientSide := e.Manager == v1.ClientSideManager && e.Owns("metadata", "annotations", v1.AnnotationCompositionResourceName)
+		return (e.Applied && v1.IsOwner(e.Manager) || composedClientSide) && e.Owns(part.Path...)
+	})
+}
+
+// pipelineChoseName relies on the API server, which takes a field from all its managers when a
+// client changes the value.
+func (u Update) pipelineChoseName() bool {
+	return slices.ContainsFunc(xr.ManagedFields(u.Live), func(e xr.ManagedFieldsEntry) bool {
+		isPipeline := v1.IsOwner(e.Manager) || e.Manager == v1.ClientSideManager || e.Manager == v1.ExternalNameFieldManager
+		return isPipeline && e.Owns(protect.ExternalName.Path...)
+	})
+}

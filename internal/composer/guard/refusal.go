@@ -1,0 +1,82 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package guard
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// ErrRefused means that the pipeline changes the address of a protected managed resource.
+var ErrRefused = errors.New("until then, the XR applies and deletes nothing")
+
+// Refuse returns the error that stops an XR, or nil if all refusals are nil. It wraps ErrRefused.
+func Refuse(refusals []error) error {
+	joined := errors.Join(refusals...)
+	if joined == nil {
+		return nil
+	}
+	return fmt.Errorf("%w; %w", joined, ErrRefused)
+}
+
+// Refusal describes the refused changes of one resource. Its message is redacted.
+func Refusal(t *model.Trace, res *render.Resource, changes []Change) error {
+	// A desired value may come from a Secret, but connection details often repeat public ones.
+	public := append(t.PublicNames(), fmt.Sprint(t.Job.XR.Object["spec"]))
+	secrets := t.Desired.Pipeline.Secrets
+	command := confirmation(model.KubectlTarget(res.Ref), changes)
+	clauses := make([]string, len(changes))
+	for i, c := range changes {
+		printable := secrets.TextExcept(c.To, public...)
+		if printable != c.To {
+			command = "edit " + model.KubectlTarget(res.Ref)
+		}
+		clauses[i] = fmt.Sprintf("from %q to %q", c.From, printable)
+		if i > 0 {
+			clauses[i] = "its " + c.Name + " " + clauses[i]
+		}
+	}
+	return redact.SafeError(fmt.Sprintf("%s %s %s, which would abandon its data: revert the change, or confirm it with `kubectl %s`",
+		xr.RefusalPrefix(secrets.TextExcept(res.Name, public...), changes[0].Name), res.Ref, strings.Join(clauses, " and "), command))
+}
+
+// confirmation returns the kubectl arguments that make all changes in one write, so that the
+// provider never sees a mixture of two addresses.
+func confirmation(target string, changes []Change) string {
+	if len(changes) == 1 && changes[0].AddressPart == protect.ExternalName {
+		return fmt.Sprintf("annotate %s --overwrite %s=%s", target, v1.AnnotationExternalName, shellQuote(changes[0].To))
+	}
+	patch := map[string]any{}
+	for _, c := range changes {
+		var value any
+		if c.To != "" {
+			value = c.To
+		}
+		_ = unstructured.SetNestedField(patch, value, c.Path...) // No part is below another.
+	}
+	body, _ := json.Marshal(patch) //nolint:errchkjson // The values are strings.
+	return fmt.Sprintf("patch %s --type=merge -p %s", target, shellQuote(string(body)))
+}
+
+var shellWord = regexp.MustCompile(`^[\w./:@-]+$`)
+
+// shellQuote keeps a tenant's input from adding to a command that an administrator copies.
+func shellQuote(word string) string {
+	if shellWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}

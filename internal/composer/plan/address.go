@@ -1,0 +1,59 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// addresses is the decision on the addresses of the XR's protected managed resources.
+type addresses struct {
+	refusals   []error
+	warnings   []pipeline.Result
+	keepsNames bool
+}
+
+// checkAddresses precedes all other decisions, because the change that moves a database usually
+// affects its logins and policies too.
+func (p *planner) checkAddresses(updates []model.Overwrite) (a addresses) {
+	for _, u := range updates {
+		update := guard.Update{Live: u.Live, Desired: u.Object}
+		verdict := update.CheckAddress(p.Observed.ConfigDefaults)
+		dropsName := update.DropsName()
+		if verdict.IsZero() && !dropsName || !p.guardsAddress(u) {
+			continue
+		}
+		a.keepsNames = a.keepsNames || dropsName
+		switch {
+		case len(verdict.Refused) == 0:
+			a.warnings = append(a.warnings, warnOfIgnored(u, verdict.Ignored)...)
+		case p.Job.XR.IsDeleting():
+			a.warnings = append(a.warnings, pipeline.Warningf(render.ReasonRenameIgnored,
+				"resource %q: the teardown skips the update of the protected %s, which would change its %s", u.Name, u.Ref, verdict.Refused[0].Name))
+		default:
+			a.refusals = append(a.refusals, guard.Refusal(p.Trace, u.Resource, verdict.Refused))
+		}
+	}
+	return a
+}
+
+// guardsAddress is false for an object that the XR may not write, whose address it must not disclose.
+func (p *planner) guardsAddress(u model.Overwrite) bool {
+	_, err := p.existing(u).CheckOwner(p.Job.ForbidAdoption)
+	return err == nil && guard.AddressClassOf(&p.Job, p.Observed.Rules, u.Node()) == protect.Protected
+}
+
+func warnOfIgnored(u model.Overwrite, ignored []guard.Change) (warnings []pipeline.Result) {
+	for _, c := range ignored {
+		if c.To != "" {
+			warnings = append(warnings, pipeline.Warningf(render.ReasonRenameIgnored,
+				"resource %q: the protected %s keeps the %s %q, which its provider or a user wrote, instead of %q", u.Name, u.Ref, c.Name, c.From, c.To))
+		}
+	}
+	return warnings
+}
