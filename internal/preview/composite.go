@@ -137,6 +137,7 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 	t, err := &r.Trace, compose(ctx, r)
 	b.rules = t.Observed.Rules
 	b.gracePeriod, b.deletions, b.Warnings = t.Job.GracePeriod, t.Plan.Deletions, append(b.Warnings, report.Warnings(t)...)
+	b.publicNames = t.PublicNames()
 	if !t.Results.Complete || b.Stored == nil {
 		return err
 	}

@@ -48,6 +48,8 @@ type Sandbox struct {
 	// Warnings are shown with the object's changes.
 	Warnings []string
 
+	// publicNames are not redacted in the Warnings; see model.Trace.PublicNames.
+	publicNames []string
 	// skipped explains why the object would not be reconciled as proposed, or is empty.
 	skipped string
 	// governed is the XR's Composition if that is proposed, and has a RolloutPolicy.

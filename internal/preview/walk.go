@@ -234,7 +234,7 @@ func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed [
 		r.facts = box.deletions.Facts
 	}
 	for _, warning := range box.Warnings {
-		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
+		r.Warnings = append(r.Warnings, w.secrets.TextExcept(warning, box.publicNames...))
 	}
 	ownView, otherView := onlyStatus, w.viewOfOthers(box)
 	if w.takeover != nil {
