@@ -108,7 +108,7 @@ func TestPruneDeletesGrantsFirstAndCredentialsLast(t *testing.T) {
 }
 
 func TestNewEntryOfAListDoesNotTakeOverAHeldObject(t *testing.T) {
-	for _, steps := range [][]string{{"0=b", "", "0=d"}, {"0=a 1=b 2=c", "0=a 1=c", "0=a", "0=a 1=d"}} {
+	for _, steps := range [][]string{{"0=b", "", "0=d"}, {"user1=b", "", "user1=d"}, {"user4=a user7=b", "user4=a", "user4=a user7=d"}, {"0=a 1=b 2=c", "0=a 1=c", "0=a", "0=a 1=d"}} {
 		f := newFixture(t, v1.ScopeNamespaced, "make").protectThings()
 		var out output
 		for _, revision := range steps {

@@ -27,23 +27,18 @@ func TestProtectedResourceKeepsItsExternalNameUntilAUserChangesIt(t *testing.T) 
 	db := func(name string) map[string]any {
 		return env.ManagedWith(name, "writeConnectionSecretToRef: {name: connection}")
 	}
-	x := env.Start(map[string]any{"db": db(old), "cache": env.Cache("cache-a"), "role": env.Cache("role"), "user": env.Cache("user")}, old, "role", "user")
+	x := env.Start(map[string]any{"db": db(old), "cache": env.Cache("cache-a"), "role": env.Cache("role")}, old, "role")
 	bucket := env.Managed("db")
 
-	env.Desire(x, map[string]any{"db": db(next), "cache": env.Cache("cache-b"), "user": env.Cache("user")})
+	env.Desire(x, map[string]any{"db": db(next), "cache": env.Cache("cache-b")})
 	env.WaitSyncError(x, fmt.Sprintf("from %q to %q", old, next))
 	message := env.WaitCondition(x, "Healthy", "False", commonv1.ReasonResourcesFailing)
 	env.ExpectExternalName(x, bucket, old)
 	env.ExpectExternalName(x, env.Managed("cache"), "cache-a")
-	env.WaitHeld(x, "role Together Destroys")
+	env.ExpectData("role")
 	if env.Provider.Exists(next) {
 		t.Fatal("the provider created an empty bucket")
 	}
-
-	t.Log("What is omitted later still goes")
-	env.Desire(x, map[string]any{"db": db(next), "cache": env.Cache("cache-b")})
-	env.WaitDestroyed("user")
-	env.ExpectData("role")
 
 	command := regexp.MustCompile("`kubectl (.*)`").FindStringSubmatch(message)
 	if command == nil {

@@ -20,6 +20,7 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -29,7 +30,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
-	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 )
 
 // ReasonInvalidResource is the reason of the warning about a resource that the API server rejects.
@@ -84,7 +84,7 @@ type task struct {
 	// update that may still be confirmed, and unplanned if the plan had not seen it.
 	deferred, waiting, unplanned bool
 	keptName                     bool // the pipeline has stopped setting an external name that stays
-	refusal error
+	refusal                      error
 }
 
 // apply applies every planned resource. It continues after an error, so that a consequent failure

@@ -38,6 +38,8 @@ type object = map[string]any
 // "shop". The plans of its reconciles are in the file with the extension .plan.
 type story struct {
 	Observed map[string]object `json:"observed"`
+	// Managers has the field manager of each observed object that the pipeline did not apply.
+	Managers map[string]string `json:"managers"`
 	// Below has the resources of the nested XRs, by the resource name of each.
 	Below      map[string]map[string]object `json:"below"`
 	Reconciles []change                     `json:"reconciles"`
@@ -132,8 +134,22 @@ func (w *world) composed(parent xr.XR, name string, fields object) *unstructured
 		"labels": object{v1.LabelComposite: "shop"}, "annotations": object{v1.AnnotationCompositionResourceName: name},
 	}}}
 	merge(obj.Object, fields)
+	entry := object{"manager": model.FieldManagerOf(parent), "operation": "Apply", "fieldsV1": fieldSetOf(obj.Object)}
+	if manager, ok := w.Managers[name]; ok {
+		merge(entry, object{"manager": manager, "operation": "Update"})
+	}
+	merge(obj.Object, object{"metadata": object{"managedFields": []any{entry}}})
 	w.must((&render.State{XR: parent}).SetController(obj))
 	return obj
+}
+
+func fieldSetOf(value any) object {
+	set := object{}
+	fields, _ := value.(object)
+	for name, child := range fields {
+		set["f:"+name] = fieldSetOf(child)
+	}
+	return set
 }
 
 func observationOf(name string, obj *unstructured.Unstructured) *render.Observation {
@@ -224,6 +240,11 @@ func (w *world) reconcile(c change) {
 	for !t.Plan.IsFinal() {
 		var err error
 		t.Plan, err = Make(Input{Trace: t, Memory: w.memory, Now: w.now, HoldID: fmt.Sprint("id", w.holds+1)})
+		if errors.Is(err, guard.ErrRefused) {
+			w.printf("refuse: %s", strings.ReplaceAll(err.Error(), "\n", "\n    "))
+			w.memory.Deletions.Interrupt()
+			return
+		}
 		w.must(err)
 		if w.memory = t.Plan.Memory; !t.Plan.IsFinal() && len(t.Plan.Removals)+len(t.Plan.Apply) > 0 {
 			w.t.Errorf("an unfinished plan has writes: %+v", t.Plan)
@@ -280,8 +301,8 @@ func (w *world) print(p *model.Plan) {
 			w.printf("apply %s", xr.IDOf(res.Object))
 		}
 	}
-	if p.Guards.RefusesNames {
-		w.printf("refuse new external names")
+	for _, warning := range p.Warnings {
+		w.printf("warn: %s", warning.Message)
 	}
 	w.printSteps(p.Resumes)
 	if p.EndsTeardown {

@@ -47,7 +47,9 @@ var (
 
 func specPath(path string) []string { return strings.Split("spec."+path, ".") }
 
-func canonicalConfig(_ *unstructured.Unstructured, name string) string { return cmp.Or(name, "default") }
+func canonicalConfig(_ *unstructured.Unstructured, name string) string {
+	return cmp.Or(name, "default")
+}
 
 func canonicalLocation(_ *unstructured.Unstructured, location string) string {
 	return strings.ToLower(strings.ReplaceAll(location, " ", ""))
@@ -65,7 +67,9 @@ func canonicalNamespace(mr *unstructured.Unstructured, namespace string) string 
 }
 
 // canonicalName follows the provider, which names an unnamed manifest after its Object.
-func canonicalName(mr *unstructured.Unstructured, name string) string { return cmp.Or(name, mr.GetName()) }
+func canonicalName(mr *unstructured.Unstructured, name string) string {
+	return cmp.Or(name, mr.GetName())
+}
 
 // AddressOf returns the parts that the address of obj can have, or nil if obj is not an MR. The
 // result is shared, and must not be modified.

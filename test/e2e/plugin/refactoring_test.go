@@ -25,9 +25,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/movetest"
 )
 
@@ -92,6 +94,7 @@ func TestRefactoringGuide(t *testing.T) {
 		"Move a claim to a namespaced XR":     (*recipe).replaceClaim,
 		"Rename an XRD field":                 (*recipe).renameField,
 		"Rename a Composition":                (*recipe).renameComposition,
+		"Rename a ProviderConfig":             (*recipe).renameProviderConfig,
 	} {
 		r := &recipe{dir: t.TempDir(), bin: bin, blocks: blocks[heading]}
 		delete(blocks, heading)
@@ -145,6 +148,7 @@ func (r *recipe) next(want ...string) {
 func (r *recipe) shell(script string, want ...string) {
 	r.T.Helper()
 	script = strings.NewReplacer("example.org", framework.Group, "composition/apps", "composition/"+r.Namespace,
+		"status apps", "status "+r.Namespace,
 		"crosswatch prune", "crosswatch prune --yes", "crossplane-system", r.SecretNamespace, "team-a", r.Namespace).Replace(script)
 	ctx, cancel := context.WithTimeout(r.T.Context(), 2*framework.Timeout)
 	defer cancel()
@@ -332,6 +336,39 @@ func (r *recipe) renameField() {
 	r.ExpectKept("db")
 }
 
+func (r *recipe) renameProviderConfig() {
+	r.Provider.AddAlias("legacy")
+	r.Provider.AddAlias("production")
+	template := func(choice string) string {
+		resources := `{{ if eq .observed.composite.resource.metadata.name "shop" }}` + platform("db") +
+			"{{ else }}" + movetest.Resource("db", buckettest.BucketKind, "", "spec: {forProvider: {}}") + "{{ end }}"
+		return choice + strings.ReplaceAll(resources, "spec: {", `spec: {providerConfigRef: {kind: ClusterProviderConfig, name: "{{ $config }}"}, `)
+	}
+	r.Start(template(`{{ $config := "legacy" }}`))
+	other := r.CreateXR(guideApp, "store", framework.ComposedBy(r.Namespace))
+	r.waitManaged(4)
+	policy := r.Object(v1alpha1.GroupVersion.WithKind("RolloutPolicy"), r.Namespace)
+	policy.SetNamespace("")
+	policy.Object["spec"] = r.ParseYAML("{compositionRef: {name: %s}, settlingTime: 1s, steps: [{count: 1}]}", r.Namespace)
+	r.Create(policy)
+	r.shell("kubectl crosswatch rollout status apps")
+
+	guide, err := os.ReadFile(framework.Path("docs/composition/refactoring.md"))
+	r.Must(err)
+	r.write("composition.yaml", r.Composition(template(string(regexp.MustCompile(`(?s)\{\{ \$config := .*?\{\{ end \}\}\n`).Find(guide))), ""))
+	r.next()
+	r.next("patched")
+	r.write("composition.yaml", r.Composition(template(`{{ $config := "production" }}`), ""))
+	r.next()
+	r.Eventually("the last revision", r.Uses(r.Revision()))
+	for _, mr := range r.Provider.List() {
+		r.Eventually("the new ProviderConfig", r.HasField(mr, "production", "spec", "providerConfigRef", "name"))
+	}
+	if events := fmt.Sprint(r.EventsFor(r.XR), r.EventsFor(other)); strings.Contains(events, "cannot change") {
+		r.T.Errorf("an XR refused a change: %s", events)
+	}
+}
+
 func (r *recipe) renameComposition() {
 	renamed := r.Composition(platform("db"), "")
 	renamed.Name = "webapps"
@@ -360,6 +397,27 @@ func TestDiffWarnsOfForgottenMovesAndChangedExternalNames(t *testing.T) {
 		r.expect("diff -f -", code, want)
 	}
 	diff(movetest.Database("data"), cli.ExitDifferences, v1.AnnotationMoved+`: '{"db":"data","db-password":"data-password"}'`)
-	diff(movetest.Bucket("db", "other")+movetest.Password("db-password"), cli.ExitFailure, `from "`+env.ExternalName+`" to "other", which would abandon`)
+	diff(movetest.Bucket("db", "other")+movetest.Password("db-password"), cli.ExitDifferences, `keeps the external name "`+env.ExternalName+`"`)
+	diff(strings.Replace(movetest.Database("db"), "north", "south", 1), cli.ExitFailure, `from "north" to "south", which would abandon`)
 	env.ExpectKept("db")
+}
+
+// This test is not parallel, for the same reason as TestRefactoringGuide.
+func TestRehearsalReportsEveryRefusalEvenOfAFailingXR(t *testing.T) {
+	base := framework.New(t)
+	env := movetest.New(base, base.DefineKind("Granary"))
+	buckets := func(region, config string) string {
+		return movetest.Resource("a", buckettest.BucketKind, "", "spec: {forProvider: {region: "+region+"}}") +
+			movetest.Resource("b", buckettest.BucketKind, "", "spec: {forProvider: {}, "+config+"}")
+	}
+	env.Create(env.Composition(buckets("north", "providerConfigRef: {name: staging}"), ""))
+	env.Create(env.XR)
+	for _, bucket := range env.WaitBuckets(2) {
+		env.WaitReady(bucket)
+	}
+	env.Edit(buckets("south", ""), "")
+	env.WaitSyncError(env.XR, "cannot change")
+
+	newPluginRunner(t, env.Cluster.Plane, env.Namespace).expect("rehearse -o json --crossplane-namespace "+installation.Namespace, cli.ExitFailure,
+		`"message": "resource \"a\": cannot change the region`, `\nresource \"b\": cannot change the ProviderConfig`)
 }

@@ -50,6 +50,13 @@ func (p *Provider) AccountOf(providerConfig string) *Account {
 	return p.accounts[providerConfig]
 }
 
+// AddAlias makes another provider config use the default account.
+func (p *Provider) AddAlias(providerConfig string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.accounts[providerConfig] = p.Account
+}
+
 // Create creates a bucket without a managed resource.
 func (a *Account) Create(name string, settings map[string]string) {
 	a.env.T.Helper()
