@@ -37,8 +37,6 @@ const (
 const (
 	validationTimeout = 3 * time.Second
 	deletionTimeout   = time.Second
-	// dataTimeout is longer, because a late denial allows a deletion that destroys data.
-	dataTimeout = 5 * time.Second
 )
 
 const deletionPath = "/deletion"
@@ -118,23 +116,23 @@ const kubernetesUsers = `^system:(kube-controller-manager|kube-scheduler|cloud-c
 	`(namespace|node|deployment|replicaset|replication|statefulset|daemon-set|job|cronjob|ttl-after-finished|endpoint.*|resource-claim|certificate)-controller|` +
 	`.*-garbage-collector|.*-cleaner|persistent-volume-binder))$`
 
+var notKubernetes = admissionv1.MatchCondition{Name: "not-kubernetes", Expression: fmt.Sprintf("!request.userInfo.username.matches(%q)", kubernetesUsers)}
+
 // deletionWebhooks returns the webhook for deletions of the given resources, which must be sorted
-// by group. It excludes the requests of the operator and of Kubernetes. In the system namespaces and the
-// operator's namespace, it matches only composed resources.
+// by group. It excludes the requests of the operator and of Kubernetes, the system namespaces and the
+// operator's namespace.
 func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResource) []admissionv1.ValidatingWebhook {
 	if len(resources) == 0 {
 		return nil
 	}
 	w := newLeaderWebhook(r, "deletion", deletionPath)
-	w.TimeoutSeconds = new(int32(dataTimeout.Seconds()))
 	w.MatchPolicy = ptr.To(admissionv1.Exact) // the rules match all versions
 	w.Rules = deleteRules(resources[:min(len(resources), maxResources)])
 	w.MatchConditions = []admissionv1.MatchCondition{
 		{Name: "not-the-operator", Expression: fmt.Sprintf("request.userInfo.username != %q", operator)},
-		{Name: "not-kubernetes", Expression: fmt.Sprintf("!request.userInfo.username.matches(%q)", kubernetesUsers)},
-		{Name: "not-a-system-object", Expression: fmt.Sprintf(
-			`!(request.?namespace.orValue("") in [%q, %q, "kube-node-lease", %q]) || oldObject.metadata.?annotations[?%q].hasValue()`,
-			metav1.NamespaceSystem, metav1.NamespacePublic, r.namespace, v1.AnnotationCompositionResourceName)},
+		notKubernetes,
+		{Name: "not-a-system-object", Expression: fmt.Sprintf(`!(request.?namespace.orValue("") in [%q, %q, "kube-node-lease", %q])`,
+			metav1.NamespaceSystem, metav1.NamespacePublic, r.namespace)},
 	}
 	return []admissionv1.ValidatingWebhook{w}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,6 +31,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
@@ -54,6 +56,8 @@ type configurator struct {
 	client       client.Client
 	caches       map[string]cache.Cache // single-object caches, by configuration name
 	engine       Engine
+	converged    func() bool
+	kinds        servedKinds
 	topology     shard.TopologyFunc
 	certificates *Certificates
 	validated    []schema.GroupVersionResource
@@ -74,10 +78,18 @@ func (c *configurator) setUp(mgr ctrl.Manager) error {
 		return err
 	}
 	item := func(context.Context, client.Object) []reconcile.Request { return []reconcile.Request{{}} }
+	// A provider installs hundreds of CRDs at once.
+	type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+	debounced := handler.Funcs{
+		CreateFunc: func(_ context.Context, _ event.CreateEvent, q queue) { q.AddAfter(reconcile.Request{}, debounce) },
+		DeleteFunc: func(_ context.Context, _ event.DeleteEvent, q queue) { q.AddAfter(reconcile.Request{}, debounce) },
+	}
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("webhooks").
 		WatchesRawSource(source.Channel(changes, handler.EnqueueRequestsFromMapFunc(item))).
 		Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(item), builder.WithPredicates(predicate.Or[client.Object](predicate.LabelChangedPredicate{}, predicate.GenerationChangedPredicate{}))).
+		Watches(&v1alpha1.ProtectionPolicy{}, handler.EnqueueRequestsFromMapFunc(item)).
+		WatchesMetadata(&extv1.CustomResourceDefinition{}, debounced).
 		WithOptions(controller.Options{
 			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](100*time.Millisecond, 30*time.Second),
 		})
@@ -126,20 +138,41 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	complete := c.engine.AllReconciled(ctx) && c.engine.IncompleteXRs() == 0
 	result := reconcile.Result{}
-	if !complete {
-		result.RequeueAfter = recheck
-	}
 	var usageErr, validationErr error
 	if t.Self == shard.Default {
 		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
-		validationErr = c.apply(ctx, ValidationName, c.validationConfiguration(r, t.XRDs))
+		validationErr = c.syncValidation(ctx, r, t.XRDs)
+		result.RequeueAfter = max(time.Until(c.kinds.expires), debounce)
+	}
+	complete := c.converged()
+	if !complete {
+		result.RequeueAfter = recheck
 	}
 	deletionErr := c.update(ctx, DeletionName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
 		return c.deletionConfiguration(r, t, live, c.deletionResources(ctx, live, complete))
 	})
-	return result, errors.Join(usageErr, validationErr, deletionErr)
+	if err := errors.Join(usageErr, validationErr, deletionErr); err != nil {
+		return reconcile.Result{}, err
+	}
+	return result, nil
+}
+
+// syncValidation updates ValidationName even if discovery fails, because the CA bundle may have changed.
+func (c *configurator) syncValidation(ctx context.Context, e endpoint, xrds []v1.CompositeResourceDefinition) error {
+	rules, err := consent.ReadRules(ctx, c.client)
+	if err != nil {
+		return err
+	}
+	crds, err := consent.CustomResources(ctx, c.client)
+	if err != nil {
+		return err
+	}
+	c.kinds.refresh(ctx, crds)
+	return c.update(ctx, ValidationName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
+		protected := c.kinds.protected(rules, covered(live, ProtectedDataWebhook))
+		return append(c.validationConfiguration(e, xrds), guardWebhooks(e, c.operator, protected, crds)...)
+	})
 }
 
 // validationConfiguration returns the webhooks of the default shard that do not depend on XRs.
@@ -155,11 +188,9 @@ func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeRe
 // deletionResources returns the resources that this shard's deletion webhook must match.
 func (c *configurator) deletionResources(ctx context.Context, live []admissionv1.ValidatingWebhook, complete bool) []schema.GroupResource {
 	resources, _ := c.engine.Referenced()
-	for _, w := range live {
-		// The trackers are incomplete after a restart or failover, so keep the existing rules.
-		if !complete && w.Name == webhookName("deletion", c.endpoint.shard) {
-			resources = merge(resources, covered(w))
-		}
+	// The trackers are incomplete after a restart or failover, so keep the existing rules.
+	if !complete {
+		resources = merge(resources, covered(live, webhookName("deletion", c.endpoint.shard)))
 	}
 	if omitted := len(resources) - maxResources; omitted > 0 {
 		ctrl.LoggerFrom(ctx).Info("XRs depend on more kinds than the deletion webhook can cover", "covered", maxResources, "omitted", omitted)
@@ -190,10 +221,14 @@ func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live 
 	return replaceOwn(t, live, own)
 }
 
-// covered returns the resources that the webhook matches.
-func covered(webhook admissionv1.ValidatingWebhook) []schema.GroupResource {
+// covered returns the resources that the named webhook matches.
+func covered(webhooks []admissionv1.ValidatingWebhook, name string) []schema.GroupResource {
+	i := slices.IndexFunc(webhooks, func(w admissionv1.ValidatingWebhook) bool { return w.Name == name })
+	if i < 0 {
+		return nil
+	}
 	var all []schema.GroupResource
-	for _, rule := range webhook.Rules {
+	for _, rule := range webhooks[i].Rules {
 		for _, resource := range rule.Resources {
 			all = append(all, schema.GroupResource{Group: rule.APIGroups[0], Resource: resource})
 		}

@@ -8,15 +8,16 @@
 //     Every replica serves it. Updates to an object that was already invalid are allowed.
 //     The leader also warns if deleting an XRD deletes its XRs, and keeps the Compositions and
 //     Functions of the XRs that a deleted XRD waits for.
-//   - Deletion denies the deletion of composed resources and namespaces with protected data, and warns
-//     about that of objects that XRs require. Only the leader serves it, because it needs
-//     the trackers. Each shard adds its own webhooks to this configuration, so the API server calls
+//   - Deletion warns about the deletion of objects that XRs require. Only the leader serves it, from
+//     its trackers. Each shard adds its own webhooks to this configuration, so the API server calls
 //     all shards and merges their responses.
 //   - Usage denies the deletion of objects that Usages protect. Every replica serves it from the
 //     stored Usages, and it fails closed.
 //   - The teardown webhook keeps Kubernetes from deleting the resources of an XR with the Pipeline
 //     deletion policy too early. Every replica serves it, and it fails closed. Another, which fails
 //     open, keeps users from removing the finalizer of an XR during its teardown.
+//   - The guard webhooks deny the deletion of namespaces and composed resources with protected data.
+//     Every replica of the default shard serves them from live reads, and they fail closed.
 //   - The provider webhook denies the deletion of a Provider, revision or ManagedResourceDefinition
 //     that has managed resources. Every replica serves it from live lists, and it fails closed.
 //

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,13 +21,10 @@ import (
 
 const providerPath = "/providers"
 
-// providerTimeout leaves time to respond with a remedy after a list has timed out.
-const providerTimeout = consent.ProviderTimeout + 2*time.Second
-
 // providerWebhook matches deletions of the objects that own the CRDs of managed resources, and fails
 // closed. The requests that its match conditions exclude also succeed while the operator is down.
 func providerWebhook(e endpoint, operator string) admissionv1.ValidatingWebhook {
-	w := newWebhook("providers", providerTimeout, e.clientConfig(validationService, providerPath))
+	w := newWebhook("providers", consentTimeout, e.clientConfig(validationService, providerPath))
 	w.FailurePolicy = ptr.To(admissionv1.Fail)
 	w.Rules = []admissionv1.RuleWithOperations{
 		deleteRule(extv1alpha1.GroupVersion.Group, "managedresourcedefinitions"),
@@ -38,6 +34,7 @@ func providerWebhook(e endpoint, operator string) admissionv1.ValidatingWebhook 
 		{Name: "not-confirmed", Expression: consent.NotConfirmed},
 		{Name: "not-a-cascade", Expression: consent.NotACascade(operator)},
 		{Name: "not-orphaning", Expression: "!" + consent.IsOrphaning},
+		{Name: "of-a-package", Expression: "!" + consent.IsUnpackagedMRD},
 	}
 	return w
 }

@@ -36,10 +36,6 @@ import (
 type Engine interface {
 	RequiredBy(kind schema.GroupKind, obj metav1.Object) engine.Dependents
 	ContentsRequiredBy(ctx context.Context, namespace string) engine.Dependents
-	// AllReconciled reports whether every XR has been reconciled.
-	AllReconciled(ctx context.Context) bool
-	// IncompleteXRs counts the new, paused or failing XRs whose dependencies are unknown.
-	IncompleteXRs() int
 	// Referenced returns the resources that the deletion webhook must cover, and a channel that is
 	// closed when they change.
 	Referenced() (resources []schema.GroupResource, changed <-chan struct{})
@@ -87,8 +83,7 @@ type Config struct {
 	Engine    Engine
 	// XRs returns the store.Summaries of an XRD's XRs. A standby replica has none.
 	XRs func(xrd string) []*unstructured.Unstructured
-	// Consent serves the deletion webhook. It should have no Providers, whose lists can outlast that
-	// webhook's timeout.
+	// Consent serves the guard webhooks. It needs no Providers, which have their own webhook.
 	Consent *consent.Checker
 	// Usages is required in the default shard, and unused in the others.
 	Usages UsageIndex
@@ -157,7 +152,8 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	}
 	reconciler := &configurator{
 		client: c.Client, caches: c.Caches, engine: c.Engine, certificates: certs, validated: validated, checksProviders: c.Providers != nil,
-		endpoint: endpoint{namespace: c.Namespace, url: c.URL, shard: c.Shard}, topology: c.Topology, username: username,
+		endpoint: endpoint{namespace: c.Namespace, url: c.URL, shard: c.Shard}, topology: c.Topology, username: username, converged: c.Converged,
+		kinds: servedKinds{discover: func(ctx context.Context) (consent.Served, error) { return consent.Discover(ctx, c.Discovery) }},
 	}
 	if err := errors.Join(mgr.Add(s), mgr.AddReadyzCheck("webhooks", s.ready), reconciler.setUp(mgr)); err != nil {
 		return fmt.Errorf("cannot set up the webhooks: %w", err)
@@ -169,11 +165,8 @@ func allowSilently() admission.Response { return admission.Allowed("") }
 
 // registerDeletions registers the handlers that check deletions against this shard's XRs.
 func (c *Config) registerDeletions(s *server, isVisible visibility) {
-	required := &deletionHandler{engine: c.Engine, isVisible: isVisible}
-	s.Register(deletionPath, &admission.Webhook{Handler: withShardName(c.Shard, &dataHandler{
-		next:   newFailOpenHandler(required, func() bool { return true }, allowSilently),
-		denial: c.Consent.Denial, converged: c.Converged, slots: make(chan struct{}, maxInFlight),
-	})})
+	required := withShardName(c.Shard, &deletionHandler{engine: c.Engine, isVisible: isVisible})
+	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(required, func() bool { return true }, allowSilently)})
 	impact := withShardName(c.Shard, &impactHandler{client: c.Client, live: c.Live, xrs: c.XRs})
 	s.Register(impactPath, &admission.Webhook{Handler: newFailOpenHandler(impact, c.IsSynced, allowSilently)})
 }
@@ -210,6 +203,7 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 		s.Register(validationPath(item.kind), &admission.Webhook{Handler: newFailOpenHandler(item.handler, c.IsSynced, validationSkipped)})
 		kinds = append(kinds, item.kind)
 	}
+	s.Register(guardPath, &admission.Webhook{Handler: &guardHandler{denial: c.Consent.Denial, searches: make(chan struct{}, maxSearches)}})
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
 	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
 	s.Register(finalizerPath, &admission.Webhook{Handler: admission.HandlerFunc(keepFinalizer)})

@@ -1,4 +1,4 @@
-# Any replica can serve the validation and Usage webhooks.
+# Any replica can serve validation, Usages and the checks for protected data.
 apiVersion: v1
 kind: Service
 metadata:

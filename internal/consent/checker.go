@@ -5,21 +5,21 @@
 // the annotation crosswatch.io/allow-deletion on its target. The rule is published in
 // docs/composition/data-loss.md.
 //
-// The admission webhooks and the replay of Usages share a Checker. It reads what package protect needs
-// for the decision.
+// The admission webhooks, diff and the replay of Usages share a Checker. It reads what package protect
+// needs for the decision.
 package consent
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -33,20 +33,24 @@ import (
 // A Checker applies the rule to stored objects. All fields except Providers are required. It is safe
 // for concurrent use.
 type Checker struct {
-	// Cache reads XRDs and ProtectionPolicies.
+	// Cache reads XRDs and the metadata of CRDs.
 	Cache client.Reader
-	// Live reads XRs and namespaces from the API server, so that a check covers all shards and needs no
-	// converged operator.
+	// Policies reads ProtectionPolicies.
+	Policies client.Reader
+	// Live reads from the API server, so that a check covers all shards and needs no leader. It must
+	// have no client-side rate limit, because a namespace can have hundreds of protected kinds.
 	Live dynamic.Interface
-	// ObjectsIn returns the XRs and claims in a namespace, and the objects in it that XRs outside it compose.
-	// An error makes the check fail, unless one of the returned objects already denies the deletion.
-	ObjectsIn func(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error)
+	// Discovery must not be cached.
+	Discovery discovery.DiscoveryInterfaceWithContext
 	// Providers is nil if the deletions of Providers, their revisions and MRDs are not checked.
 	Providers *Providers
 }
 
-// maxNamedObjects limits the objects that the denial of a namespace's deletion names.
-const maxNamedObjects = 3
+// Timeout is the time that admission allows for one check.
+const Timeout = 15 * time.Second
+
+// concurrentLists limits the requests in flight for one deletion.
+const concurrentLists = 16
 
 var namespaceKind = schema.GroupKind{Kind: "Namespace"}
 
@@ -56,12 +60,11 @@ func (c *Checker) Denial(ctx context.Context, obj *unstructured.Unstructured, po
 	if protect.IsConfirmed(obj) {
 		return "", nil
 	}
-	var policies v1alpha1.ProtectionPolicyList
-	if err := c.Cache.List(ctx, &policies, client.UnsafeDisableDeepCopy); err != nil {
-		return "", fmt.Errorf("cannot list ProtectionPolicies: %w", err)
+	rules, err := ReadRules(ctx, c.Policies)
+	if err != nil {
+		return "", err
 	}
-	k := &check{Checker: c, rules: protect.NewRules(policies.Items), parents: map[types.UID]*unstructured.Unstructured{}}
-	denial, err := k.denial(ctx, obj, policy)
+	denial, err := c.newCheck(rules).denial(ctx, obj, policy)
 	if denial != "" && obj.GetNamespace() != "" {
 		namespace, err := c.Live.Resource(corev1.SchemeGroupVersion.WithResource("namespaces")).Get(ctx, obj.GetNamespace(), metav1.GetOptions{})
 		if err == nil && namespace.GetDeletionTimestamp() != nil {
@@ -71,7 +74,16 @@ func (c *Checker) Denial(ctx context.Context, obj *unstructured.Unstructured, po
 	return denial, err
 }
 
-// A check holds what one call of Denial has read.
+// ReadRules compiles all ProtectionPolicies.
+func ReadRules(ctx context.Context, reader client.Reader) (*protect.Rules, error) {
+	var policies v1alpha1.ProtectionPolicyList
+	if err := reader.List(ctx, &policies, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, &ReadError{Subject: "kind ProtectionPolicy", Err: err}
+	}
+	return protect.NewRules(policies.Items), nil
+}
+
+// A check holds what one goroutine has read for a call of Denial.
 type check struct {
 	*Checker
 
@@ -80,19 +92,38 @@ type check struct {
 	parents map[types.UID]*unstructured.Unstructured
 }
 
+func (c *Checker) newCheck(rules *protect.Rules) *check {
+	return &check{Checker: c, rules: rules, parents: map[types.UID]*unstructured.Unstructured{}}
+}
+
 func (k *check) denial(ctx context.Context, obj *unstructured.Unstructured, policy metav1.DeletionPropagation) (string, error) {
-	parent, isComposed, err := k.parentOf(ctx, obj)
-	if err != nil || isComposed && (parent == nil || protect.IsCascading(parent)) {
+	parent, hasXR, err := k.parentOf(ctx, obj)
+	if err != nil || hasXR && (parent == nil || protect.IsCascading(parent)) {
 		return "", err
 	}
-	if denial := k.rules.Denial(obj, parent, policy); denial != "" {
+	if denial := k.rules.Denial(obj, parent, policy); denial != "" && (hasXR || !hasCopiedAnnotation(obj)) {
 		return denial, nil
 	}
+	return k.contentsDenial(ctx, obj, policy)
+}
+
+// hasCopiedAnnotation reports whether an object without an XR only looks composed. For example, a
+// ReplicaSet has the annotations of its Deployment, but not its labels.
+func hasCopiedAnnotation(obj *unstructured.Unstructured) bool {
+	return metav1.GetControllerOfNoCopy(obj) != nil && obj.GetLabels()[v1.LabelComposite] == "" &&
+		xr.New(obj, false).Records().ProtectedData.Count == 0
+}
+
+// contentsDenial checks the objects that are deleted with a namespace, a definition or a package.
+func (k *check) contentsDenial(ctx context.Context, obj *unstructured.Unstructured, policy metav1.DeletionPropagation) (string, error) {
 	switch obj.GroupVersionKind().GroupKind() {
 	case namespaceKind:
 		return k.namespaceDenial(ctx, obj)
 	case crdKind:
 		return crdDenial(obj), nil
+	}
+	if isUnpackagedMRD(obj) && policy != metav1.DeletePropagationOrphan {
+		return k.mrdDenial(ctx, obj)
 	}
 	if k.Providers != nil {
 		return k.Providers.Denial(ctx, obj, policy), nil
@@ -101,7 +132,7 @@ func (k *check) denial(ctx context.Context, obj *unstructured.Unstructured, poli
 }
 
 // parentOf reports whether the object's controller is an XR, and returns that XR unless it is gone.
-func (k *check) parentOf(ctx context.Context, obj *unstructured.Unstructured) (parent *unstructured.Unstructured, isComposed bool, err error) {
+func (k *check) parentOf(ctx context.Context, obj *unstructured.Unstructured) (parent *unstructured.Unstructured, hasXR bool, err error) {
 	owner := metav1.GetControllerOfNoCopy(obj)
 	if owner == nil {
 		return nil, false, nil
@@ -109,19 +140,28 @@ func (k *check) parentOf(ctx context.Context, obj *unstructured.Unstructured) (p
 	if parent, ok := k.parents[owner.UID]; ok {
 		return parent, true, nil
 	}
-	xrs, _, err := ClientFor(ctx, k.Cache, k.Live, schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind(), obj.GetNamespace())
+	xrs, _, err := k.controllerClient(ctx, obj)
 	if xrs == nil {
 		return nil, false, err
 	}
 	parent, err = xrs.Get(ctx, owner.Name, metav1.GetOptions{})
 	if err != nil && !apierror.IsObjectNotFound(err) {
-		return nil, true, fmt.Errorf("cannot read %s %q: %w", owner.Kind, owner.Name, apierror.Stable(err))
+		return nil, true, &ReadError{Subject: "kind " + owner.Kind, Err: apierror.Stable(err)}
 	}
 	if err != nil || parent.GetUID() != owner.UID {
 		parent = nil
 	}
 	k.parents[owner.UID] = parent
 	return parent, true, nil
+}
+
+// controllerClient calls ClientFor with the kind of the object's controller, if it has one.
+func (k *check) controllerClient(ctx context.Context, obj metav1.Object) (dynamic.ResourceInterface, v1.Scope, error) {
+	owner := metav1.GetControllerOfNoCopy(obj)
+	if owner == nil {
+		return nil, "", nil
+	}
+	return ClientFor(ctx, k.Cache, k.Live, schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind(), obj.GetNamespace())
 }
 
 // ClientFor returns the client for the XRs of a kind that can compose objects in the namespace, and their
@@ -145,30 +185,4 @@ func ClientFor(ctx context.Context, cache client.Reader, live dynamic.Interface,
 		return live.Resource(gvk.GroupVersion().WithResource(xrd.Spec.Names.Plural)).Namespace(namespace), xrd.GetScope(), nil
 	}
 	return nil, "", nil
-}
-
-// namespaceDenial skips the resources of the XRs in the namespace. Such an XR stands for them, so that its
-// confirmation covers them.
-func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Unstructured) (string, error) {
-	if namespace.GetDeletionTimestamp() != nil {
-		return "", nil
-	}
-	objects, failure := k.ObjectsIn(ctx, namespace.GetName())
-	denied := sets.New[string]()
-	for _, obj := range objects {
-		if parent, _, _ := k.parentOf(ctx, obj); parent != nil && parent.GetNamespace() != "" {
-			continue
-		}
-		denial, err := k.denial(ctx, obj, "")
-		if failure = cmp.Or(failure, err); denial != "" {
-			denied.Insert(xr.IDOf(obj).String())
-		}
-	}
-	if denied.Len() == 0 {
-		return "", failure
-	}
-	data := xr.ProtectedData{Count: denied.Len(), Resources: sets.List(denied)[:min(denied.Len(), maxNamedObjects)]}
-	return fmt.Sprintf("deleting Namespace %q would destroy the protected data of %s. %s. "+
-		"To keep the data, follow the advice that the deletion of each of these objects prints, and then copy the volumes and Secrets out of the namespace",
-		namespace.GetName(), data, protect.HowToConfirm(namespaceKind.Kind)), nil
 }

@@ -44,8 +44,8 @@ var crdKind = extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition").Grou
 // A CRD with an owner of one of these kinds is that of an XRD or of a provider.
 var crdOwners = []string{v1.KindCompositeResourceDefinition, pkgv1.KindProviderRevision, extv1alpha1.ManagedResourceDefinitionKind}
 
-var crdMessage = "deleting the CRD of an XRD or a provider would delete all its objects, and destroy their data. " +
-	protect.HowToConfirm("CRD") + ". To keep the data, keep the CRD until you have orphaned or moved its objects"
+var crdMessage = "deleting the CRD of an XRD or a provider would delete all its objects, which may contain data. " +
+	"To keep the data, keep the CRD until you have orphaned or moved its objects. " + protect.HowToConfirm("CRD")
 
 func crdDenial(crd metav1.Object) string {
 	if crd.GetDeletionTimestamp() == nil && slices.ContainsFunc(crd.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return slices.Contains(crdOwners, o.Kind) }) {
@@ -68,12 +68,13 @@ func CompositeValidation(operator string) admissionv1.Validation {
 	return admissionv1.Validation{
 		Expression: strings.Join(allowed, " || "),
 		Reason:     new(metav1.StatusReasonForbidden),
-		Message:    "the deletion would destroy protected data. " + protect.HowToConfirm("object"),
+		Message: "the deletion would remove resources that may contain data. To keep the data, use 'kubectl crosswatch prune --orphan --all-resources'. " +
+			protect.HowToConfirm("object"),
 		MessageExpression: strings.NewReplacer("DATA", data, "CONFIRM", protect.HowToConfirm(`" + string(oldObject.kind) + "`)).Replace(
-			`"deleting " + string(oldObject.kind) + " \"" + string(oldObject.metadata.name) + "\" would destroy protected data: " + DATA.resources.join(", ") + ` +
-				`(DATA.count > size(DATA.resources) ? " and " + string(DATA.count - size(DATA.resources)) + " more" : "") + ". CONFIRM. ` +
+			`"deleting " + string(oldObject.kind) + " \"" + string(oldObject.metadata.name) + "\" would remove resources that may contain data: " + DATA.resources.join(", ") + ` +
+				`(DATA.count > size(DATA.resources) ? " and " + string(DATA.count - size(DATA.resources)) + " more" : "") + ". ` +
 				`To keep the data, run 'kubectl crosswatch prune --orphan " + (request.kind.kind + "." + request.kind.group).lowerAscii() + "/" + ` +
-				`string(oldObject.metadata.name) + (has(oldObject.metadata.namespace) ? " -n " + string(oldObject.metadata.namespace) : "") + " --all-resources'"`),
+				`string(oldObject.metadata.name) + (has(oldObject.metadata.namespace) ? " -n " + string(oldObject.metadata.namespace) : "") + " --all-resources'. CONFIRM"`),
 	}
 }
 

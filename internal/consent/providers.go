@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
@@ -29,30 +28,37 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// ProviderTimeout limits one call of Providers.Denial.
-const ProviderTimeout = 15 * time.Second
-
-const (
-	// concurrentLists limits the requests in flight for one deletion.
-	concurrentLists = 16
-	// namedKinds limits the kinds that a denial names.
-	namedKinds = 3
-)
+// namedKinds limits the kinds that a denial names.
+const namedKinds = 3
 
 var (
 	crdResource      = extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
 	mrdResource      = extv1alpha1.GroupVersion.WithResource("managedresourcedefinitions")
 	revisionResource = pkgv1.GroupVersion.WithResource("providerrevisions")
 
+	mrdKind = schema.GroupKind{Group: mrdResource.Group, Kind: extv1alpha1.ManagedResourceDefinitionKind}
+
 	// providerKinds own the CRDs of managed resources.
 	providerKinds = sets.New(
 		schema.GroupKind{Group: pkgv1.GroupVersion.Group, Kind: pkgv1.KindProvider},
 		schema.GroupKind{Group: pkgv1.GroupVersion.Group, Kind: pkgv1.KindProviderRevision},
-		schema.GroupKind{Group: mrdResource.Group, Kind: extv1alpha1.ManagedResourceDefinitionKind},
+		mrdKind,
 	)
 )
 
-// Providers checks the deletions of Providers, ProviderRevisions and ManagedResourceDefinitions
+// IsUnpackagedMRD is a CEL expression that is true for the deletion of an MRD that no package owns.
+var IsUnpackagedMRD = fmt.Sprintf(
+	`(request.kind.group == %q && request.kind.kind == %q && !oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.apiVersion.startsWith(%q)))`,
+	mrdKind.Group, mrdKind.Kind, pkgv1.GroupVersion.Group+"/")
+
+func isUnpackagedMRD(obj client.Object) bool {
+	isPackage := func(o metav1.OwnerReference) bool {
+		return strings.HasPrefix(o.APIVersion, pkgv1.GroupVersion.Group+"/")
+	}
+	return obj.GetObjectKind().GroupVersionKind().GroupKind() == mrdKind && !slices.ContainsFunc(obj.GetOwnerReferences(), isPackage)
+}
+
+// Providers checks the deletions of Providers, ProviderRevisions and their ManagedResourceDefinitions
 // (MRDs). It is safe for concurrent use. All fields are required.
 type Providers struct {
 	// Cache holds MRDs. It only supplies the version to list, which saves reading each schema.
@@ -68,10 +74,10 @@ type Providers struct {
 // operator may lack access to a kind, and a conversion webhook is down while its provider is.
 func (p *Providers) Denial(ctx context.Context, obj client.Object, policy metav1.DeletionPropagation) string {
 	kind := obj.GetObjectKind().GroupVersionKind().GroupKind()
-	if !providerKinds.Has(kind) || policy == metav1.DeletePropagationOrphan || protect.IsConfirmed(obj) {
+	if !providerKinds.Has(kind) || isUnpackagedMRD(obj) || policy == metav1.DeletePropagationOrphan || protect.IsConfirmed(obj) {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, ProviderTimeout)
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	found, err := p.managedResources(ctx, kind.Kind, obj)
 	var cause string
@@ -85,8 +91,8 @@ func (p *Providers) Denial(ctx context.Context, obj client.Object, policy metav1
 	default:
 		return ""
 	}
-	return fmt.Sprintf("%s %q %s. Deleting it can delete them with their CRDs. %s. To keep them, delete it with --cascade=orphan: "+
-		"see docs/packages/packages.md#rename-or-reinstall-a-provider", kind.Kind, obj.GetName(), cause, protect.HowToConfirm(kind.Kind))
+	return fmt.Sprintf("%s %q %s. Deleting it can delete them with their CRDs, and they may contain data. To keep them, delete it with --cascade=orphan: "+
+		"see docs/packages/packages.md#rename-or-reinstall-a-provider. %s", kind.Kind, obj.GetName(), cause, protect.HowToConfirm(kind.Kind))
 }
 
 // managedResources returns a count and a CRD name for each of the target's kinds that has objects,

@@ -117,8 +117,6 @@ type objectState struct {
 	retired bool
 	// finished is true once a reconcile has ended without being aborted.
 	finished bool
-	// succeeded is true once Track has recorded all of the XR's dependencies.
-	succeeded bool
 	// lastTriggeredByKind is when the last reconcile for each kind with a minimum interval started. May be nil.
 	lastTriggeredByKind map[schema.GroupVersionKind]time.Time
 	// breaker is nil until the XR is charged for the first time.

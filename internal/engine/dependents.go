@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -127,38 +126,6 @@ func (e *Engine) ContentsRequiredBy(ctx context.Context, namespace string) Depen
 	return xrs
 }
 
-// ObjectsIn returns the XRs and claims in a namespace, and the objects in it that XRs outside it compose.
-// The objects are read-only, and those of core kinds may have only metadata. After an error it also returns
-// those that it could read.
-func (e *Engine) ObjectsIn(ctx context.Context, namespace string) (found []*unstructured.Unstructured, failure error) {
-	read := func(informer *store.Informer, name string) {
-		obj, err := informer.Get(namespace, name), error(nil)
-		if obj != nil && obj.GroupVersionKind().Group != "" {
-			obj, err = informer.Read(ctx, namespace, name)
-		}
-		if failure = cmp.Or(failure, err); obj != nil {
-			found = append(found, obj)
-		}
-	}
-	for _, c := range append(e.Controllers(RoleComposite), e.Controllers(RoleClaim)...) {
-		informer, _ := c.lastInformer()
-		switch {
-		case informer == nil:
-		case informer.Kind().Namespaced:
-			for _, entry := range informer.UnsortedEntries(namespace, nil) {
-				read(informer, entry.GetName())
-			}
-		default:
-			for _, ref := range c.tracker.ReferencesIn(namespace) {
-				if composed := e.watches.Snapshot(ref.GVK).Informer; composed != nil && len(c.tracker.Composing(nil, ref)) > 0 {
-					read(composed, ref.Name)
-				}
-			}
-		}
-	}
-	return found, failure
-}
-
 // addDependents maps each XR to whether it remains, that is, still needs its pipeline.
 func (c *Controller) addDependents(in map[Dependent]bool, xrs []types.NamespacedName) {
 	if c.id.Role != RoleComposite {
@@ -215,20 +182,4 @@ func (c *Controller) allReconciled() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.states) >= informer.Len()
-}
-
-// IncompleteXRs counts the XRs whose reconciles have not succeeded since their controller started,
-// typically because they are paused or failing. They may have dependencies that are not tracked.
-func (e *Engine) IncompleteXRs() int {
-	count := 0
-	for _, c := range e.Controllers(RoleComposite) {
-		c.mu.Lock()
-		for _, state := range c.states {
-			if !state.succeeded {
-				count++
-			}
-		}
-		c.mu.Unlock()
-	}
-	return count
 }

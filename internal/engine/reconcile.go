@@ -183,7 +183,6 @@ func (r *Reconcile) Track(composed []dependency.Reference, required []dependency
 	c.tracker.Track(r.key, composed, required)
 	c.mu.Lock()
 	if state, ok := c.states[r.key]; ok {
-		state.succeeded = true
 		state.dependencies = len(composed) + len(required)
 	}
 	c.mu.Unlock()

@@ -44,8 +44,7 @@ type Config struct {
 	// Revisions returns the revisions that a Composition would have if it were stored. A Trial
 	// does not need it.
 	Revisions func(context.Context, client.Reader, *v1.Composition) ([]v1.CompositionRevision, error)
-	// Consent predicts the denial of a user's deletion. Diff supplies its ObjectsIn. If it is nil, no
-	// deletion is denied.
+	// Consent predicts the denial of a user's deletion. If it is nil, no deletion is denied.
 	Consent *consent.Checker
 }
 

@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
@@ -46,9 +47,11 @@ func isNamespaceTerminating(entry *auditv1.Event) bool {
 const OperatorUser = "system:serviceaccount:" + installation.Namespace + ":" + installation.ServiceAccount
 
 // IsOperatorRequest reports whether the operator sent the request, as opposed to a test that uses
-// its credentials.
+// its credentials. It excludes the lists with which admission searches for data, because they cover the
+// kinds of all tests, including those that the operator may not list.
 func IsOperatorRequest(entry *auditv1.Event) bool {
-	return entry.User.Username == OperatorUser && strings.HasPrefix(entry.UserAgent, "crosswatch")
+	isSearch := entry.Verb == "list" && strings.HasSuffix(entry.RequestURI, fmt.Sprintf("?limit=%d", consent.PageSize))
+	return !isSearch && entry.User.Username == OperatorUser && strings.HasPrefix(entry.UserAgent, "crosswatch")
 }
 
 // ReasonForbidden occurs in the audit entry of every denied request.

@@ -8,10 +8,12 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
 // NamespaceObject returns the test's namespace with only its name.
@@ -21,7 +23,15 @@ func (env *Env) NamespaceObject() *corev1.Namespace {
 
 // NeedsConfirmation reports whether err is the denial of a deletion that lacks a confirmation.
 func NeedsConfirmation(err error) bool {
-	return err != nil && strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion+"=true")
+	return err != nil && !apierrors.IsServiceUnavailable(err) && strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion+"=true")
+}
+
+// IsUnchecked reports whether a deletion failed because no operator could check it for protected data.
+func IsUnchecked(err error) bool {
+	failed := func(webhook string) bool {
+		return strings.Contains(fmt.Sprint(err), fmt.Sprintf("failed calling webhook %q", webhook))
+	}
+	return apierrors.IsServiceUnavailable(err) || failed(webhooks.ProtectedDataWebhook) || failed(webhooks.HeldDataWebhook)
 }
 
 // WaitDeletionDenied waits until a dry run of the deletion needs a confirmation, and returns the message.
@@ -43,6 +53,18 @@ func (env *Env) WaitDeletionAllowed(obj client.Object, options ...client.DeleteO
 	env.Eventually("the deletion of "+obj.GetName()+" to be allowed", Succeeds(func() error {
 		return env.Client.Delete(env.T.Context(), obj, append(options, client.DryRunAll)...)
 	}))
+}
+
+// DeleteNamespace deletes a namespace without a confirmation. It retries while admission cannot read a
+// kind, which a parallel test may be changing.
+func (env *Env) DeleteNamespace(name string) {
+	env.T.Helper()
+	var err error
+	env.Eventually("a check of namespace "+name, func() (bool, string) {
+		err = env.Client.Delete(env.T.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		return !IsUnchecked(err), fmt.Sprint(err)
+	})
+	env.Must(err)
 }
 
 // ExpectDeletionDenied calls WaitDeletionDenied, and then sends the deletion, which must be denied too.

@@ -60,7 +60,7 @@ func (env *Env) DeleteConfirmed(obj client.Object, options ...client.DeleteOptio
 		env.ConfirmDeletion(obj)
 	}
 	err := env.Client.Delete(CleanupContext(env.T), obj, options...)
-	if !NeedsConfirmation(err) {
+	if !NeedsConfirmation(err) && !IsUnchecked(err) {
 		return err
 	}
 	env.ConfirmDeletion(obj)

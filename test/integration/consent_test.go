@@ -227,6 +227,30 @@ func TestUnconfirmedDeletionOfAComposedResourceIsDenied(t *testing.T) {
 	env.ExpectDeletionDenied(env.Managed("db"))
 }
 
+func TestComposedResourceStaysProtectedWithoutAnOwner(t *testing.T) {
+	env := newConsentEnv(t, framework.AppKind)
+	x := env.StartWithLogins(env.stack(), "reader")
+	db := env.Managed("db")
+	env.Must(env.Client.Delete(t.Context(), x, withOrphans))
+	env.Eventually("the XR to be deleted", env.Gone(x))
+	env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), db.GetName())
+
+	again := env.Composite(x.GetName(), env.stack())
+	env.Create(again)
+	env.Settle()
+	if owners := env.Get(db).GetOwnerReferences(); len(owners) > 0 {
+		t.Fatalf("the database has the owners %v", owners)
+	}
+	env.expectMentions(env.ExpectDeletionDenied(db), "may contain data. To keep the data", "Do not confirm a rename or a move")
+	env.expectCollectionDenied(db)
+	env.ExpectData("db")
+
+	t.Log("An exemption uses the resource's own namespace.")
+	env.addPolicy(v1alpha1.ProtectionPolicySpec{Exempt: []v1alpha1.ProtectionRule{{Namespaces: []string{env.Namespace}}}})
+	env.WaitDeletionAllowed(db)
+	env.WaitDeletionAllowed(env.NamespaceObject())
+}
+
 func TestResourceOfAClusterScopedXRDeniesTheDeletionOfItsNamespace(t *testing.T) {
 	env := newConsentEnv(t, framework.ClusterAppKind)
 	x := env.Composite(env.Namespace, env.Resources("db"))
@@ -352,7 +376,7 @@ func TestExemptNamespaceNeedsNoConfirmation(t *testing.T) {
 
 	env.Must(env.Client.Delete(t.Context(), preview))
 	env.WaitDestroyed("preview")
-	env.Must(env.Client.Delete(t.Context(), env.NamespaceObject()))
+	env.DeleteNamespace(env.Namespace)
 	env.WaitDestroyed("db")
 	env.ExpectData("kept")
 	production.Delete(kept)

@@ -15,6 +15,7 @@ import (
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -146,14 +147,23 @@ func TestDeletingAProviderWithoutManagedResourcesIsAllowed(t *testing.T) {
 	p.WaitDeleted(revision, p.CRD("Bucket"), converted, p.CRD("ProviderConfig"))
 }
 
-func TestDeletingAnMRDWhoseKindCannotBeListedNeedsAConfirmation(t *testing.T) {
+func TestHandMadeMRDNeedsAConfirmationOnlyForComposedData(t *testing.T) {
 	p := pkgtest.NewPublisher(framework.Parallel(t))
-	crd := p.CRD("Unlisted")
-	p.ExpectForbidden(crd.Spec.Names.Plural) // No provider grants access to it.
+	crd := p.CRD("Database")
 	mrd := activeMRD(p.Env, crd)
 	p.Create(mrd)
-	resource := p.CreateResource("Unlisted")
-	expectNeedsConfirmation(t, p.Client.Delete(t.Context(), mrd), "cannot list "+crd.Name)
+	pkgtest.WaitMRDEstablished(p.Env, mrd.Name)
+	p.Must(p.Client.Delete(t.Context(), mrd, client.DryRunAll))
+
+	resource := p.CreateResource("Database")
+	p.MergePatch(resource, `{"metadata":{"annotations":{"crossplane.io/composition-resource-name":"db"}},"spec":{"forProvider":{}}}`)
+	p.WaitDeletionDenied(resource)
+	t.Log("The operator cannot have composed a kind that it may not list.")
+	p.Must(p.Client.Delete(t.Context(), mrd, client.DryRunAll))
+	p.Grant(rbacv1.PolicyRule{APIGroups: []string{p.Group}, Resources: []string{crd.Spec.Names.Plural}, Verbs: []string{"list"}})
+	p.ExpectDeletionDenied(mrd)
+	p.MergePatch(resource, `{"metadata":{"annotations":null}}`)
+	p.Must(p.Client.Delete(t.Context(), mrd, client.DryRunAll))
 
 	t.Log("An orphaning deletion keeps the CRD, although the MRD is its only owner.")
 	p.Must(p.Client.Delete(t.Context(), mrd, client.PropagationPolicy(metav1.DeletePropagationOrphan)))

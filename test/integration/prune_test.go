@@ -173,7 +173,7 @@ func TestDenialNamesOnlyTheDataThatADeletionDestroys(t *testing.T) {
 	forged.Object["spec"] = env.ParseYAML("crossplane: {resourceRefs: [{apiVersion: %s, kind: Bucket, name: db}]}", buckettest.BucketKind.GroupVersion())
 	env.Create(forged)
 
-	destroys := "would destroy protected data: Bucket/db. "
+	destroys := "may contain data: Bucket/db. "
 	for _, tc := range []struct{ args, want string }{
 		{"team/team", destroys},
 		{"team/team --cascade=orphan", destroys},

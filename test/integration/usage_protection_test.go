@@ -126,7 +126,7 @@ func TestNamespaceDeletionIsDenied(t *testing.T) {
 	f, other := usagetest.New(t), usagetest.Fixture{Env: framework.New(t)}
 	used := other.AddConfigMap("a")
 	u := f.AddUsage("u", "of: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: a, namespace: %s}}, by: %s, replayDeletion: true", other.Namespace, usagetest.Ref(f.AddConfigMap("b")))
-	f.Must(f.Client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: other.Namespace}}))
+	f.DeleteNamespace(other.Namespace)
 	f.WaitAttempt(used, "Background")
 	f.AssertIntact(used)
 	f.Delete(u)

@@ -47,7 +47,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Live:      mgr.GetAPIReader(),
 		Caches:    configurations,
 		Discovery: op.clients.discovery,
-		Engine:    op.shardEngine(),
+		Engine:    op.engine,
 		Shard:     o.Shard,
 		Topology:  op.topology,
 		IsSynced:  op.readiness.IsSynced,
@@ -73,5 +73,5 @@ func (op *operator) cachedXRs(xrd string) []*unstructured.Unstructured {
 }
 
 func (op *operator) newChecker() *consent.Checker {
-	return &consent.Checker{Cache: op.mgr.GetClient(), Live: op.clients.dynamic, ObjectsIn: op.engine.ObjectsIn}
+	return &consent.Checker{Cache: op.mgr.GetClient(), Policies: op.mgr.GetAPIReader(), Live: op.clients.dynamic, Discovery: op.clients.discovery}
 }

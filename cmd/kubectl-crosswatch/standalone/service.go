@@ -215,7 +215,7 @@ func (r *run) newService(ctx context.Context, cached client.Client, connections 
 	if r.Composite.Mode != model.Crossplane { // Crossplane ignores the policies that a rollback leaves behind.
 		var rulesErr, checkerErr error
 		rules, rulesErr = withStoredPolicies(ctx, clients.Dynamic, rules)
-		config.Consent = &consent.Checker{Cache: reader, Live: clients.Dynamic}
+		config.Consent = &consent.Checker{Cache: reader, Policies: reader, Live: clients.Dynamic, Discovery: disco}
 		config.Consent.Providers, checkerErr = newProviderCheck(r.guarded)
 		if err := cmp.Or(rulesErr, checkerErr, reader.load(ctx, clients.Dynamic)); err != nil {
 			return nil, err

@@ -88,7 +88,7 @@ func (e Engine) allTracked(ctx context.Context) bool {
 	awaitsHandoff := func(xrd v1.CompositeResourceDefinition) bool {
 		return shard.Assigned(&xrd) == t.Self && !t.Self.Owns(&xrd)
 	}
-	if err != nil || slices.ContainsFunc(t.XRDs, awaitsHandoff) || !e.AllReconciled(ctx) {
+	if err != nil || slices.ContainsFunc(t.XRDs, awaitsHandoff) || !e.allStarted(ctx) {
 		return false
 	}
 	controllers := slices.Concat(e.Controllers(engine.RoleComposite), e.Controllers(engine.RoleClaim))
@@ -105,14 +105,14 @@ type Engine struct {
 	Topology shard.TopologyFunc
 }
 
-// AllReconciled implements webhooks.Engine. It returns false while an established XRD of this
+// allStarted returns false while an established XRD of this
 // shard has no controller, as during startup and on standby replicas.
-func (e Engine) AllReconciled(ctx context.Context) bool {
+func (e Engine) allStarted(ctx context.Context) bool {
 	t, err := e.Topology(ctx)
 	if err != nil {
 		return false
 	}
-	return e.Engine.AllReconciled() && !slices.ContainsFunc(t.XRDs, func(xrd v1.CompositeResourceDefinition) bool {
+	return e.AllReconciled() && !slices.ContainsFunc(t.XRDs, func(xrd v1.CompositeResourceDefinition) bool {
 		_, runs := e.Controller(engine.CompositeID(xrd.Name))
 		c := xrd.Status.GetCondition(commonv1.TypeEstablished)
 		return !runs && t.Self.Owns(&xrd) && (c.Status == corev1.ConditionTrue || c.Reason == commonv1.ReasonChangeRefused)

@@ -117,36 +117,42 @@ func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.Del
 	if IsConfirmed(obj) || parent != nil && IsCascading(parent) {
 		return ""
 	}
-	subject := fmt.Sprintf("%s %q", obj.GetKind(), obj.GetName())
+	kind := obj.GetKind()
 	if data := DeniedData(obj, policy); data.Count > 0 {
-		return fmt.Sprintf("deleting %s would destroy protected data: %s. %s. To keep the data, run '%s --all-resources'",
-			subject, data, HowToConfirm(obj.GetKind()), orphanCommand(obj))
+		return fmt.Sprintf("deleting %s %q would remove resources that may contain data: %s. To keep the data, run '%s --all-resources'. %s",
+			kind, obj.GetName(), data, orphanCommand(obj), HowToConfirm(kind))
 	}
-	if parent == nil || obj.GetDeletionTimestamp() != nil || Orphans(obj) || xr.Of(obj).HasResourceRefs() && orphansResources(obj, policy) {
+	loss := r.lossOf(newParent(parent), obj, policy)
+	switch {
+	case loss == "":
 		return ""
+	case parent == nil:
+		return fmt.Sprintf("%s %q, which an XR composed, %s. To keep the data, leave the %[1]s in place, or let an XR adopt it. %[4]s",
+			kind, obj.GetName(), loss, HowToConfirm(kind))
 	}
-	loss := r.lossOf(newParent(parent), obj)
-	if loss == "" {
-		return ""
-	}
-	return fmt.Sprintf("deleting %s of %s %q would destroy %s. %s. To keep the data, let the pipeline omit the %s, and then run '%s'",
-		subject, parent.GetKind(), parent.GetName(), loss, HowToConfirm(obj.GetKind()), obj.GetKind(), orphanCommand(parent))
+	return fmt.Sprintf("%s %q of %s %q %s. To keep the data, let the pipeline omit the %s, and then run '%s'. %s",
+		kind, obj.GetName(), parent.GetKind(), parent.GetName(), loss, kind, orphanCommand(parent), HowToConfirm(kind))
 }
 
-// lossOf describes what the direct deletion of a composed resource destroys, or returns "".
-func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured) string {
+// lossOf says why the direct deletion of a composed resource needs a confirmation, or returns "".
+func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured, policy metav1.DeletionPropagation) string {
+	x := xr.Of(obj)
 	switch {
+	case parent.object == nil && !x.IsComposed(), obj.GetDeletionTimestamp() != nil:
+		return ""
+	case Orphans(obj), x.HasResourceRefs() && orphansResources(obj, policy):
+		return ""
 	case parent.hold.Resource(obj.GetUID()).SharedWith != "", xr.IsPausedByHold(obj) && IsManaged(obj):
-		return "an external resource that another resource also manages"
+		return "may contain data that another resource also manages"
 	case r.losesData(parent, obj):
-		return "its protected data"
+		return "may contain data"
 	}
 	return ""
 }
 
-// HowToConfirm returns the sentence, without a period, that every denial has.
+// HowToConfirm returns the text, without a final period, with which every denial ends.
 func HowToConfirm(kind string) string {
-	return fmt.Sprintf("To confirm that, first annotate the %s with %s=true", kind, v1alpha1.AnnotationAllowDeletion)
+	return fmt.Sprintf("Do not confirm a rename or a move. To confirm a deletion, first annotate the %s with %s=true", kind, v1alpha1.AnnotationAllowDeletion)
 }
 
 func orphanCommand(x *unstructured.Unstructured) string {

@@ -73,7 +73,7 @@ func TestDataOfCountsWhatTheDeletionOfAnXRDestroys(t *testing.T) {
 
 func TestDenial(t *testing.T) {
 	const claim, orphans = "finalizers: [" + v1.FinalizerClaim + "]", "finalizers: [orphan]"
-	const ofXR, ofResource, shared = "data: A/a, A/b, A/c and 1 more.", "destroy its protected data", "another resource also manages"
+	const ofXR, ofResource, shared = "data: A/a, A/b, A/c and 1 more.", "may contain data. To keep", "another resource also manages"
 	root := stored(t, "root", "kind: App")
 	for name, tc := range map[string]struct {
 		object, parent *unstructured.Unstructured
@@ -94,6 +94,7 @@ func TestDenial(t *testing.T) {
 		"DatabaseOfAConfirmedXR":   {object: stored(t, "x", database), parent: stored(t, "root", "kind: App", confirmed), want: ofResource},
 		"DatabaseOfAnOrphaningXR":  {object: stored(t, "x", database), parent: stored(t, "root", "kind: App", terminating, orphans), want: ofResource},
 		"DatabaseWithoutAnXR":      {object: stored(t, "x", database)},
+		"OwnerlessDatabase":        {object: stored(t, "x", database, "annotations: {crossplane.io/composition-resource-name: db}"), want: ofResource},
 		"ConfirmedDatabase":        {object: stored(t, "x", database, confirmed), parent: root},
 		"OrphaningDatabase":        {object: stored(t, "x", orphaning), parent: root},
 		"Role":                     {object: stored(t, "x", role), parent: root},

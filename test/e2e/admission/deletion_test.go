@@ -105,8 +105,8 @@ func TestDeletionWebhookFailsOpen(t *testing.T) {
 	defer listener.Close()
 	try()
 	for _, webhook := range configuration(t, webhooks.DeletionName) {
-		if got := *webhook.TimeoutSeconds; got != 5 {
-			t.Errorf("webhook %s has a timeout of %d seconds, want 5", webhook.Name, got)
+		if got := *webhook.TimeoutSeconds; got != 1 {
+			t.Errorf("webhook %s has a timeout of %d seconds, want 1", webhook.Name, got)
 		}
 	}
 

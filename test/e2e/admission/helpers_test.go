@@ -35,8 +35,12 @@ func create(t *testing.T, obj client.Object) {
 func remove(t *testing.T, obj client.Object) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())
+	_, isNamespace := obj.(*corev1.Namespace)
+	if isNamespace { // The operator may have stopped.
+		(&framework.Env{T: t, Client: cluster.Admin}).ConfirmDeletion(obj)
+	}
 	framework.Must(t, client.IgnoreNotFound(cluster.Admin.Delete(ctx, obj)))
-	if _, ok := obj.(*corev1.Namespace); ok {
+	if isNamespace {
 		return
 	}
 	framework.Eventually(t, fmt.Sprintf("%T %s to be deleted", obj, obj.GetName()), func() (bool, string) {

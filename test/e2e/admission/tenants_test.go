@@ -146,27 +146,3 @@ func TestWebhooksRequireClientCertificate(t *testing.T) {
 		return err != nil && strings.Contains(err.Error(), "bad certificate"), fmt.Sprint(body, err)
 	})
 }
-
-func TestDeletionWebhookKeepsTheKindsOfPausedXRsAfterRestart(t *testing.T) {
-	op := startOperator(t)
-	createApps(t, "restarted", "art")
-	const settings = "configmap settings -n restarted-common"
-	op.waitForWebhooks("configmaps")
-	waitForDeletionOutput(t, settings, "required by App restarted/art")
-	op.Stop()
-	runKubectl(t, "annotate apps.shop.example.org art -n restarted crossplane.io/paused=true")
-
-	op = startOperator(t)
-	runKubectl(t, `wait apps.shop.example.org art -n restarted --for=condition=Synced=False --timeout=2m`)
-	// The reverted timeout shows that the rules were recomputed after every XR was reconciled.
-	runKubectl(t, `patch validatingwebhookconfiguration crosswatch-deletion --type=json -p [{"op":"replace","path":"/webhooks/0/timeoutSeconds","value":9}]`)
-	framework.Eventually(t, "the deletion webhook to be updated", func() (bool, string) {
-		all := configuration(t, webhooks.DeletionName)
-		return len(all) == 0 || *all[0].TimeoutSeconds != 9, fmt.Sprint(all)
-	})
-	op.waitForWebhooks("configmaps")
-
-	runKubectl(t, "annotate apps.shop.example.org art -n restarted crossplane.io/paused-")
-	waitForDeletionOutput(t, settings, "required by App restarted/art")
-	remove(t, newApp("restarted", "art", "")) // before the second operator stops
-}

@@ -107,7 +107,7 @@ func checkPodProblems(t *testing.T) {
 // removePlatform deletes the claim first, because only the provider can finalize its Bucket.
 func removePlatform(t *testing.T, configuration string) {
 	t.Helper()
-	waitForOutput(t, "! kubectl delete --dry-run=server -n default archive/invoices", "would destroy protected data: Bucket/")
+	waitForOutput(t, "! kubectl delete --dry-run=server -n default archive/invoices", "may contain data: Bucket/")
 	run(t, "kubectl annotate --overwrite -n default archive/invoices crosswatch.io/allow-deletion=true")
 	run(t, "kubectl delete -n default archive/invoices")
 	waitForOutput(t, "kubectl get xarchives,buckets -o name", "^$")

@@ -31,6 +31,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
+	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
 // usageWebhookAddress is the same for all tests, so that the API server never calls an earlier one.
@@ -47,6 +48,12 @@ type usageEnv struct {
 // newUsageEnv starts the operator, and deletes the test's Usages when the test ends.
 func newUsageEnv(t *testing.T, options ...framework.OperatorOption) *usageEnv {
 	t.Helper()
+	// These webhooks fail closed, and the operators of other tests do not serve them.
+	t.Cleanup(func() {
+		patch := fmt.Sprintf(`{"webhooks":[{"name":%q,"$patch":"delete"},{"name":%q,"$patch":"delete"}]}`, webhooks.ProtectedDataWebhook, webhooks.HeldDataWebhook)
+		_, err := framework.SharedCluster().Plane.Kubectl(framework.CleanupContext(t), "patch", "validatingwebhookconfiguration", webhooks.ValidationName, "-p", patch)
+		framework.Must(t, err)
+	})
 	f := &usageEnv{Fixture: usagetest.Fixture{Env: framework.New(t)}}
 	f.restart(options...)
 	_, err := f.Cluster.Plane.Kubectl(t.Context(), "wait", "--timeout=2m",

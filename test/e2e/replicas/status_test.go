@@ -97,14 +97,21 @@ func (env *testEnv) sharedVersions(policy client.Object) string {
 	return fmt.Sprint(versions)
 }
 
-// The shards run without the query API.
-func TestStatusesAndDeletionChecksCoverAllShards(t *testing.T) {
-	t.Cleanup(func() { // runs after the shards have stopped
+// unregisterWebhooks empties the configurations when the test ends. Call it before newEnv, so that the
+// shards stop first.
+func unregisterWebhooks(t *testing.T) {
+	t.Helper()
+	t.Cleanup(func() {
 		for _, name := range []string{webhooks.DeletionName, webhooks.ValidationName, webhooks.UsageName} {
 			patch := client.RawPatch(types.MergePatchType, []byte(`{"webhooks":null}`))
 			framework.Must(t, framework.SharedCluster().Admin.Patch(framework.CleanupContext(t), webhookConfiguration(name), patch))
 		}
 	})
+}
+
+// The shards run without the query API.
+func TestStatusesAndDeletionChecksCoverAllShards(t *testing.T) {
+	unregisterWebhooks(t)
 	env := newEnv(t)
 	env.startShardWithWebhooks(shard.Default)
 	env.startShardWithWebhooks("west")

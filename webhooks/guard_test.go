@@ -12,31 +12,31 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 )
 
 func TestDeletionThatCannotBeCheckedForDataIsDenied(t *testing.T) {
 	const composed = `{"metadata":{"name":"w","ownerReferences":[{"controller":true}]}}`
 	failure := errors.New("a name in another namespace")
 	for name, tc := range map[string]struct {
-		kind, object   string
-		denial         string
-		err            error
-		busy, starting bool
-		want           string // in the denial or the warning
+		kind, object string
+		denial       string
+		err          error
+		busy         bool
+		want         string // in the denial
 	}{
-		"WithoutData": {kind: "Wheel", object: composed},
-		"WithData":    {kind: "Wheel", object: composed, denial: "data", want: "denied: data"},
-		"Failed":      {kind: "Wheel", object: composed, err: failure, want: "denied: cannot check"},
-		"Busy":        {kind: "Namespace", object: `{}`, busy: true, want: "denied: cannot check"},
-		"NotComposed": {kind: "Wheel", object: `{}`, busy: true},
-		"Confirmed":   {kind: "Namespace", object: `{"metadata":{"annotations":{"crosswatch.io/allow-deletion":"true"}}}`, busy: true},
-		"Starting":    {kind: "Namespace", object: `{}`, starting: true, want: "the operator is starting"},
+		"WithoutData":        {kind: "Wheel", object: composed},
+		"WithData":           {kind: "Wheel", object: composed, denial: "data", want: "denied: data"},
+		"Failed":             {kind: "Wheel", object: composed, err: failure, want: "cannot check it"},
+		"Busy":               {kind: "Namespace", object: `{}`, busy: true, want: "cannot check it"},
+		"UnreadableKind":     {kind: "Namespace", object: `{}`, err: &consent.ReadError{Subject: "kind Wheel", Err: failure}, want: "cannot read kind Wheel"},
+		"BusyWithNamespaces": {kind: "Wheel", object: composed, busy: true},
+		"Undecodable":        {kind: "Wheel", object: `[`, want: "cannot decode"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := &dataHandler{
-				next:      admission.HandlerFunc(func(context.Context, admission.Request) admission.Response { return allowSilently() }),
-				converged: func() bool { return !tc.starting }, slots: make(chan struct{}, 1),
+			h := &guardHandler{
+				searches: make(chan struct{}, 1),
 				denial: func(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error) {
 					return tc.denial, tc.err
 				},
@@ -44,13 +44,13 @@ func TestDeletionThatCannotBeCheckedForDataIsDenied(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			if tc.busy {
-				h.slots <- struct{}{}
+				h.searches <- struct{}{}
 				cancel()
 			}
 			req := request(admissionv1.Delete, tc.object, "")
 			req.Kind.Kind = tc.kind
 			response := h.Handle(ctx, req)
-			got := strings.Join(response.Warnings, "")
+			got := ""
 			if !response.Allowed {
 				got = "denied: " + response.Result.Message
 			}

@@ -1,0 +1,122 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package consent
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path"
+	"strconv"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/yaml"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+)
+
+// responses maps the last segment of a path, followed by any continue token, to YAML or a status code.
+type responses map[string]string
+
+func (r responses) ServeHTTP(w http.ResponseWriter, req *http.Request) {
+	w.Header().Set("Content-Type", "application/json")
+	name := path.Base(req.URL.Path)
+	response, found := r[name+req.URL.Query().Get("continue")]
+	if !found {
+		response = "404"
+	}
+	if code, err := strconv.Atoi(response); err == nil {
+		w.WriteHeader(code)
+		response = fmt.Sprintf("{apiVersion: v1, kind: Status, status: Failure, code: %d, details: {name: %s}}", code, name)
+	}
+	var body any
+	if err := errors.Join(yaml.Unmarshal([]byte(response), &body), json.NewEncoder(w).Encode(&body)); err != nil {
+		panic(err)
+	}
+}
+
+func newChecker(t *testing.T, r responses) *Checker {
+	t.Helper()
+	r["api"] = "{versions: []}"
+	r["apis"] = "{groups: [{name: example.org, versions: [{groupVersion: example.org/v1, version: v1}]}]}"
+	r["v1"] = "{groupVersion: example.org/v1, resources: [{name: databases, kind: Database, namespaced: true, verbs: [list, delete]}]}"
+	server := httptest.NewServer(r)
+	t.Cleanup(server.Close)
+	scheme := runtime.NewScheme()
+	if err := errors.Join(v1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+		t.Fatal(err)
+	}
+	xrd := &v1.CompositeResourceDefinition{}
+	xrd.Name = "apps.example.org"
+	xrd.Spec.Names.Plural = "apps"
+	xrd.Spec.Scope = new(v1.ScopeNamespaced)
+	xrd.Status.Controllers.CompositeResourceType.APIVersion = "example.org/v1"
+	xrd.Status.Controllers.CompositeResourceType.Kind = "App"
+	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(xrd).Build()
+	cfg := &rest.Config{Host: server.URL, QPS: -1}
+	return &Checker{Cache: cache, Policies: cache, Live: dynamic.NewForConfigOrDie(cfg), Discovery: discovery.NewDiscoveryClientForConfigOrDie(cfg)}
+}
+
+func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
+	const (
+		composed  = "annotations: {crossplane.io/composition-resource-name: db}"
+		ofApp     = "ownerReferences: [{apiVersion: example.org/v1, kind: App, name: app, uid: app, controller: true}]"
+		ofOther   = "ownerReferences: [{apiVersion: example.org/v1, kind: Other, name: other, uid: other, controller: true}]"
+		confirmed = "annotations: {crosswatch.io/allow-deletion: 'true'}"
+		denied    = "including Database/db"
+		failed    = "cannot read kind Database.example.org"
+	)
+	object := func(kind, name string, metadata ...string) string {
+		return fmt.Sprintf("{apiVersion: example.org/v1, kind: %s, metadata: {namespace: team, name: %s, uid: %[2]s, %s}, "+
+			"spec: {forProvider: {}, managementPolicies: ['*']}}", kind, name, strings.Join(metadata, ", "))
+	}
+	list := func(metadata ...string) string {
+		return "{apiVersion: example.org/v1, kind: DatabaseList, items: [" + object("Database", "db", metadata...) + "]}"
+	}
+	owned := list(composed, ofApp)
+	for name, tc := range map[string]struct {
+		responses responses
+		want      string
+	}{
+		"NotComposed":       {responses{"databases": list()}, ""},
+		"WithoutAnOwner":    {responses{"databases": list(composed)}, denied},
+		"SetToOrphan":       {responses{"databases": strings.Replace(list(composed), "'*'", "Observe, Create, Update", 1)}, denied},
+		"CopiedAnnotation":  {responses{"databases": list(composed, ofOther)}, ""},
+		"XRWithoutAnXRD":    {responses{"databases": list(composed, ofOther, "labels: {crossplane.io/composite: other}")}, denied},
+		"XRWithoutAStatus":  {responses{"databases": owned, "app": object("App", "app")}, denied},
+		"ConfirmedXR":       {responses{"databases": owned, "app": object("App", "app", confirmed)}, ""},
+		"CycleOfXRs":        {responses{"databases": owned, "app": object("App", "app", ofApp)}, denied},
+		"DeletedXR":         {responses{"databases": owned, "db": object("Database", "db", composed, ofApp)}, ""},
+		"OrphanedMeanwhile": {responses{"databases": owned, "db": object("Database", "db", composed)}, denied},
+		"UnreadableXR":      {responses{"databases": owned, "app": "403"}, "cannot read kind App"},
+		"OnALaterPage":      {responses{"databases": "{apiVersion: example.org/v1, kind: DatabaseList, metadata: {continue: '2'}, items: []}", "databases2": list(composed)}, denied},
+		"ForbiddenKind":     {responses{"databases": "403"}, ""},
+		"FailingKind":       {responses{"databases": "500"}, failed},
+		"DeletedKind":       {responses{}, ""},
+		"RemovedVersion":    {responses{"databases.example.org": object("CustomResourceDefinition", "crd")}, failed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			namespace := &unstructured.Unstructured{}
+			namespace.SetGroupVersionKind(namespaceKind.WithVersion("v1"))
+			namespace.SetName("team")
+			got, err := newChecker(t, tc.responses).Denial(t.Context(), namespace, "")
+			if err != nil {
+				got = err.Error()
+			}
+			if (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {
+				t.Errorf("got %q, want %q", got, tc.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,134 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package webhooks
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/sets"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// The webhooks in ValidationName that deny the deletion of namespaces and composed resources.
+const (
+	ProtectedDataWebhook = "protected-data.crosswatch.io"
+	HeldDataWebhook      = "held-data.crosswatch.io"
+)
+
+const guardPath = "/data"
+
+// consentTimeout leaves time to respond with a remedy after a list has timed out.
+const consentTimeout = consent.Timeout + 2*time.Second
+
+// maxSearches limits the concurrent checks of namespaces, each of which lists many kinds at once.
+const maxSearches = 8
+
+// guardWebhooks returns the webhooks for the protected resources, and for held objects of the custom
+// resources. A hold can make a managed resource of any kind count as data.
+func guardWebhooks(e endpoint, operator string, protected, custom sets.Set[schema.GroupResource]) []admissionv1.ValidatingWebhook {
+	groups := consent.GroupsOf(protected)
+	for i := range groups {
+		groups[i] = strconv.Quote(groups[i])
+	}
+	data := guardWebhook(e, ProtectedDataWebhook, operator, fmt.Sprintf(
+		`request.kind.group == "" && request.kind.kind == "Namespace" || %s || %s && !%s && oldObject.spec.group in [%s]`,
+		hasAnnotation(v1.AnnotationCompositionResourceName), consent.IsUnpackagedMRD, consent.IsOrphaning, strings.Join(groups, ", ")))
+	data.Rules = deleteRules(merge(protected.UnsortedList(), []schema.GroupResource{{Resource: "namespaces"}}))
+
+	held := guardWebhook(e, HeldDataWebhook, operator, fmt.Sprintf("%s && (%s || %s)",
+		hasAnnotation(v1.AnnotationCompositionResourceName), hasAnnotation(v1.AnnotationHeld), hasAnnotation(v1.AnnotationPausedByHold)))
+	for _, group := range consent.GroupsOf(custom) {
+		held.Rules = append(held.Rules, deleteRule(group, "*"))
+	}
+	return []admissionv1.ValidatingWebhook{data, held}
+}
+
+// guardWebhook fails closed. The requests that its match conditions exclude also succeed while the
+// operator is down.
+func guardWebhook(e endpoint, name, operator, isGuarded string) admissionv1.ValidatingWebhook {
+	w := newWebhook(name, consentTimeout, e.clientConfig(validationService, guardPath))
+	w.Name = name
+	w.FailurePolicy = new(admissionv1.Fail)
+	w.MatchConditions = []admissionv1.MatchCondition{
+		{Name: "guarded", Expression: isGuarded},
+		{Name: "not-confirmed", Expression: consent.NotConfirmed},
+		{Name: "not-terminating", Expression: "!has(oldObject.metadata.deletionTimestamp)"},
+		{Name: "not-a-cascade", Expression: consent.NotACascade(operator)},
+		notKubernetes,
+	}
+	return w
+}
+
+func hasAnnotation(key string) string {
+	return fmt.Sprintf("oldObject.metadata.?annotations[?%q].hasValue()", key)
+}
+
+// guardHandler denies a deletion if it would destroy protected data, or if the handler cannot decide
+// that in time.
+type guardHandler struct {
+	denial func(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error)
+	// searches has an element for each running check of a namespace. A request waits for its turn,
+	// because a GitOps tool prunes in parallel.
+	searches chan struct{}
+}
+
+// Handle implements admission.Handler. It takes the name from the old object, because a
+// deletecollection request has none.
+func (h *guardHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
+	obj := &unstructured.Unstructured{}
+	if err := utiljson.Unmarshal(req.OldObject.Raw, &obj.Object); err != nil {
+		return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
+	}
+	obj.SetGroupVersionKind(schema.GroupVersionKind(req.Kind))
+	denial, err := h.check(ctx, req, obj)
+	if denial != "" {
+		return deny(http.StatusForbidden, metav1.StatusReasonForbidden, denial)
+	}
+	if err == nil {
+		return admission.Allowed("")
+	}
+	// The error can name an object that the user may not see.
+	ctrl.LoggerFrom(ctx).Error(err, "Cannot check a deletion for protected data", "kind", obj.GetKind(), "name", formatName(obj.GetNamespace(), obj.GetName()))
+	cause := "cannot check it"
+	if unread, ok := errors.AsType[*consent.ReadError](err); ok {
+		cause = "cannot read " + unread.Subject
+	}
+	return deny(http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, fmt.Sprintf(
+		"%s %q may contain data, and the operator %s. To keep the data safe, try again later, or see the operator's log. %s",
+		obj.GetKind(), obj.GetName(), cause, protect.HowToConfirm(obj.GetKind())))
+}
+
+func (h *guardHandler) check(ctx context.Context, req admission.Request, obj *unstructured.Unstructured) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, consent.Timeout)
+	defer cancel()
+	policy, err := propagationOf(req)
+	if err != nil {
+		return "", err
+	}
+	if obj.GroupVersionKind().GroupKind() == namespaceKind {
+		select {
+		case h.searches <- struct{}{}:
+			defer func() { <-h.searches }()
+		case <-ctx.Done():
+			return "", ctx.Err()
+		}
+	}
+	return h.denial(ctx, obj, policy)
+}
