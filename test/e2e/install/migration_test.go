@@ -112,6 +112,9 @@ func TestRollbackLeavesNoDenialBehind(t *testing.T) {
 	}
 	c.stop()
 	c.waitDenied("failed calling webhook", provider)
+	c.kubectl("create", "namespace", "empty")
+	c.waitDenied("failed calling webhook", "namespace/empty")
+	objects = append(objects, []string{"namespace/empty"})
 
 	m.migrate(migration.Rollback)
 	m.checkRemoved()
