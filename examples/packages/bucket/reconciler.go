@@ -137,10 +137,14 @@ func (m *managed) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	name := m.externalName()
+	if store.Key != nil {
+		name = store.Key(name, m.Spec.ForProvider)
+	}
 	if m.Kind.Kind == KindLogin {
-		m.external, err = store.Login(m.externalName())
+		m.external, err = store.Login(name)
 	} else {
-		m.external, err = store.Bucket(m.externalName())
+		m.external, err = store.Bucket(name)
 	}
 	return err
 }

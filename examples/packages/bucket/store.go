@@ -34,6 +34,9 @@ type Store struct {
 	Root string
 	// Defaults are the settings that a new bucket has unless its creator overrides them.
 	Defaults map[string]string
+	// Key, if set, maps an external name and spec.forProvider to the name of the bucket or login, as in
+	// a cloud whose names are unique only within a region.
+	Key func(externalName string, settings map[string]string) string
 	// OnDelete, if set, is called with the name of a bucket just before its data is removed.
 	OnDelete func(name string)
 	// Admit, if set, can fail the provider's creation or update of a bucket or login.

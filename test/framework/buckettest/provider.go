@@ -48,8 +48,9 @@ type Provider struct {
 	// delay is a time.Duration that precedes each reconcile.
 	delay atomic.Int64
 
-	mu       sync.Mutex // guards accounts
+	mu       sync.Mutex // guards accounts and key
 	accounts map[string]*Account
+	key      func(string, map[string]string) string
 }
 
 type request struct {
@@ -173,9 +174,23 @@ func (p *Provider) informer(kind schema.GroupVersionKind) cache.Controller {
 	return informer
 }
 
+// KeyBy sets bucket.Store.Key for all accounts. Their methods then take keys instead of external names.
+func (p *Provider) KeyBy(key func(externalName string, settings map[string]string) string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.key = key
+}
+
+func (p *Provider) storeOf(_ context.Context, providerConfig string) (bucket.Store, error) {
+	store := p.AccountOf(providerConfig).connect()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	store.Key = p.key
+	return store, nil
+}
+
 // work is the only worker, so a poll never races with another reconcile of the same object.
 func (p *Provider) work(ctx context.Context) {
-	connect := func(_ context.Context, name string) (bucket.Store, error) { return p.AccountOf(name).connect(), nil }
 	for {
 		req, stopped := p.queue.Get()
 		if stopped {
@@ -185,7 +200,7 @@ func (p *Provider) work(ctx context.Context) {
 		case <-time.After(time.Duration(p.delay.Load())):
 		case <-ctx.Done():
 		}
-		r := bucket.Reconciler{Client: p.env.Client, Kind: req.kind, Connect: connect}
+		r := bucket.Reconciler{Client: p.env.Client, Kind: req.kind, Connect: p.storeOf}
 		retry := request{kind: req.kind, key: req.key}
 		if result, err := r.Reconcile(ctx, reconcile.Request{NamespacedName: req.key}); err != nil {
 			p.queue.AddRateLimited(retry)
