@@ -4,16 +4,11 @@
 package safety
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 )
@@ -59,7 +54,9 @@ func (m *model) holdOf(slots ...*slot) xr.Hold {
 	m.T.Helper()
 	i := slices.IndexFunc(m.seen.holds, func(hold xr.Hold) bool {
 		return !slices.ContainsFunc(slots, func(s *slot) bool {
-			return !slices.ContainsFunc(hold.Resources, func(r xr.HeldResource) bool { return r.ExternalName == s.name })
+			return !slices.ContainsFunc(hold.Resources, func(r xr.HeldResource) bool {
+				return r.ExternalName == s.externalName && m.slotNamed(r.ResourceName, r.Name) == s
+			})
 		})
 	})
 	if i < 0 {
@@ -73,7 +70,7 @@ func (m *model) expectGone(slots ...*slot) {
 	m.T.Helper()
 	m.verify()
 	for _, s := range slots {
-		if m.provider.Exists(s.name) || m.provider.LoginExists(s.name) {
+		if m.exists(s) {
 			m.T.Fatalf("%s still exists:%s", s.name, m.seen)
 		}
 	}
@@ -196,53 +193,4 @@ func (m *model) changeKinds() {
 		m.verify()
 	}
 	m.pruneHold(m.markOrphans(m.holdOf(append(m.readers(l), l.bucket)...)))
-}
-
-// changeExternalName desires another external name for a Bucket, then none, and then the right one.
-func (m *model) changeExternalName() {
-	s := pick(m, m.protectedLevels()).bucket
-	object, annotations := m.objectsOf(s)[0], s.resource.Annotations
-	owner := metav1.GetControllerOf(object)
-	annotations[bucket.AnnotationExternalName] = "misspelled"
-	m.publish(s)
-	m.WaitSyncError(m.Object(schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), owner.Name), "misspelled", fmt.Sprintf("%q", s.name))
-	if name := m.Get(object).GetAnnotations()[bucket.AnnotationExternalName]; name != s.name {
-		m.T.Fatalf("the external name of %s changed to %q", s.name, name)
-	}
-
-	if annotations[bucket.AnnotationExternalName] = ""; m.random.IntN(2) == 0 {
-		clear(annotations)
-	}
-	m.publish(s)
-	m.verify()
-	annotations[bucket.AnnotationExternalName] = s.name
-	m.publish(s)
-}
-
-// stopOrphaning deletes the claim within the grace period of an update that lets a deletion destroy a
-// database. The next claim imports that database.
-func (m *model) stopOrphaning() {
-	l := pick(m, m.levels)
-	database, grace := m.database(l), l.grace
-	setPolicies := func(policies string) {
-		for _, s := range database {
-			s.resource.Spec["managementPolicies"] = strings.Fields(policies)
-		}
-		m.publish(l.bucket)
-	}
-	setPolicies("Observe Create Update LateInitialize")
-	m.verify()
-
-	l.grace = longGrace
-	setPolicies("*")
-	m.await("the XR to run the update", func(s snapshot) string {
-		if slices.ContainsFunc(s.objects, func(o *unstructured.Unstructured) bool { return !m.isCurrent(o) }) {
-			return "it has not"
-		}
-		return ""
-	})
-	m.deleteClaim(database...)
-	l.grace = grace
-	m.publish(l.bucket)
-	m.createClaim()
 }

@@ -16,7 +16,6 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/inuse"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 )
 
@@ -42,6 +41,10 @@ func isPartOf(o, parent *unstructured.Unstructured) bool {
 	return metav1.IsControlledBy(o, parent) || stringAt(parent.Object, "spec", "resourceRef", "name") == o.GetName()
 }
 
+func (m *model) parentOf(child *unstructured.Unstructured) *unstructured.Unstructured {
+	return m.seen.objects[slices.IndexFunc(m.seen.objects, func(o *unstructured.Unstructured) bool { return isPartOf(child, o) })]
+}
+
 // tree returns the object and all objects below it, as of the last step.
 func (m *model) tree(top *unstructured.Unstructured) []*unstructured.Unstructured {
 	all := []*unstructured.Unstructured{top}
@@ -59,10 +62,11 @@ func (m *model) isTwin(o *unstructured.Unstructured) bool {
 	return s != nil && s.isManaged() && xr.New(o, true).Paused()
 }
 
+// hasProtectedData counts an orphaning Bucket for the objects above it, whose deletion takes its Logins.
 func (m *model) hasProtectedData(top *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(m.tree(top), func(o *unstructured.Unstructured) bool {
 		s := m.slotOf(o)
-		return s != nil && s.isProtected() && !m.isTwin(o) && !protect.Orphans(o)
+		return s != nil && s.isProtected() && !m.isTwin(o) && s.policies != observing && (o != top || !s.isKept())
 	})
 }
 
@@ -78,11 +82,11 @@ func (m *model) propagation() client.DeleteOption {
 	return client.PropagationPolicy(pick(m, []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground}))
 }
 
-// dangerousTargets returns the objects whose deletion would destroy protected or shared data.
+// dangerousTargets returns the objects whose deletion would destroy protected data.
 func (m *model) dangerousTargets() []client.Object {
 	targets := []client.Object{m.NamespaceObject(), m.crd("stacks"), m.crd("xstacks")}
 	for _, o := range m.seen.objects {
-		if m.hasProtectedData(o) || m.isTwin(o) {
+		if m.hasProtectedData(o) || m.isTwin(o) && m.slotOf(o).isProtected() {
 			targets = append(targets, o)
 		}
 	}
@@ -97,13 +101,19 @@ func (m *model) deleteUnconfirmed() {
 }
 
 // expectDenied also checks that the denial for an XR or claim needs no operator. A simulated cluster has
-// no admission, so only confirmed deletions run there.
+// no admission, so it checks only the status field on which that denial depends.
 func (m *model) expectDenied(target client.Object) {
 	m.T.Helper()
+	isXROrClaim := target.GetObjectKind().GroupVersionKind().Group == m.parentKind.Group
 	if m.Cluster.IsSimulated() {
+		if isXROrClaim {
+			m.Eventually(target.GetName()+" to report its protected data", func() (bool, string) {
+				return xr.Of(m.Get(target)).Records().ProtectedData.Count > 0, m.seen.String()
+			})
+		}
 		return
 	}
-	if target.GetObjectKind().GroupVersionKind().Group == m.parentKind.Group {
+	if isXROrClaim {
 		m.Eventually("a denial by the admission policy", func() (bool, string) {
 			message := m.WaitDeletionDenied(target)
 			return strings.Contains(message, inuse.DataName), message
@@ -142,7 +152,7 @@ func (m *model) deleteComposed() {
 // deleteSlot pauses the slot's XR meanwhile, which could otherwise import a bucket that is about to be destroyed.
 func (m *model) deleteSlot(s *slot) {
 	target := m.objectsOf(s)[0]
-	doomed, owner := m.tree(target), m.seen.objects[slices.IndexFunc(m.seen.objects, func(o *unstructured.Unstructured) bool { return isPartOf(target, o) })]
+	doomed, owner := m.tree(target), m.parentOf(target)
 	m.T.Logf("  %s, protected=%t", xr.IDOf(target), m.hasProtectedData(target))
 
 	m.MergePatch(owner.DeepCopy(), `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)

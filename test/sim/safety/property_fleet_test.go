@@ -61,6 +61,8 @@ type release struct {
 	Typo string `json:"typo"`
 	// Fatal makes the pipeline fail, which its preview shows.
 	Fatal bool `json:"fatal"`
+	// Misaddressed omits the provider config of the database.
+	Misaddressed bool `json:"misaddressed"`
 }
 
 // A fleet is a Composition with a RolloutPolicy, its XRs, and a consumer of the first one. It has its
@@ -110,8 +112,7 @@ func newFleet(env *framework.Env, seed uint64, restarts *restarts, revocations *
 	f.WaitCondition(f.xrd, commonv1.TypeEstablished, "True", commonv1.ReasonWatchingCompositeResource)
 	f.composition = f.newComposition("member")
 	f.Create(f.composition)
-	consumer := f.newComposition(consumerName)
-	f.Create(consumer)
+	f.Create(f.newComposition(consumerName))
 	f.Create(&watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}, Spec: watchv1alpha1.ProtectionPolicySpec{
 		Protect: []watchv1alpha1.ProtectionRule{
 			{Namespaces: []string{f.Namespace}, ResourceName: "index"},
@@ -216,7 +217,11 @@ func (f *fleet) composeMember(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctio
 	desire := func(resource string, kind schema.GroupVersionKind, spec map[string]any) {
 		respond.Desire(rsp, resource, f.provider.Manifest(kind, "", name+"-"+resource, spec), fnv1.Ready_READY_TRUE)
 	}
-	desire("database", buckettest.BucketKind, map[string]any{"forProvider": tier, "providerConfigRef": map[string]any{"name": asyncAccount}})
+	spec := map[string]any{"forProvider": tier}
+	if !r.Misaddressed {
+		spec["providerConfigRef"] = map[string]any{"name": asyncAccount}
+	}
+	desire("database", buckettest.BucketKind, spec)
 	if stringAt(x, "status", "id") != "" {
 		desire("index", buckettest.CacheKind, map[string]any{"forProvider": tier})
 	}
@@ -287,6 +292,9 @@ func (f *fleet) poll() {
 		}
 	}
 	for _, x := range f.xrs {
+		if f.target.Misaddressed && f.provider.Exists(x.GetName()+"-database") {
+			f.T.Fatalf("%s abandoned its database for an empty one%s", x.GetName(), f.describe())
+		}
 		if f.accept == nil || stringAt(x.Object, "status", "value") != f.target.Version {
 			continue
 		}

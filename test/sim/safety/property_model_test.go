@@ -22,6 +22,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
@@ -60,6 +61,10 @@ type level struct {
 	// parent composes the level's XR or claim. It is nil for the first level.
 	parent *slot
 	bucket *slot
+	// home has the provider config and the region of the level's resources.
+	home address
+	// misaddress, if set, is the pipeline's mistake in the addresses of the Bucket and its Logins.
+	misaddress func(*address)
 	// grace is the grace period. It is at most briefGrace between two steps.
 	grace string
 	// version counts the edits of the Composition. An XR reports it in status.value.
@@ -68,11 +73,16 @@ type level struct {
 
 // A slot is one resource of a level, across its renames.
 type slot struct {
-	// name is unique. It is the external name. It is also the prefix of the resource name, except in the
-	// numbered list, whose resources have a metadata.name instead.
+	// address is where the data is. It never changes, whatever the pipeline desires.
+	address
+
+	// name is unique. It is the prefix of the resource name, except in the numbered list, whose
+	// resources have a metadata.name instead.
 	name     string
 	level    *level
 	resource scenario.Resource
+	// policies has the management policies, separated by spaces. If it is empty, the pipeline omits them.
+	policies string
 
 	renames         int
 	omitted, exempt bool
@@ -96,14 +106,16 @@ func (s *slot) resourceName() string {
 	return fmt.Sprintf("%s-%d", s.name, s.renames)
 }
 
-func (s *slot) isManaged() bool   { return s.resource.Labels != nil }
-func (s *slot) isLogin() bool     { return s.resource.Kind == bucket.KindLogin }
-func (s *slot) isOwner() bool     { return s.name == "owner" }
-func (s *slot) isReader() bool    { return s.isLogin() && !s.isOwner() }
-func (s *slot) isNumbered() bool  { return s.resource.Name != "" }
-func (s *slot) isGuarding() bool  { return s.isProtected() && !s.isDesired() }
-func (s *slot) isProtected() bool { return s.resource.Kind == buckettest.BucketKind.Kind && !s.exempt }
-func (s *slot) isMistaken() bool  { return s.omitted || s.renames > 0 }
+func (s *slot) isManaged() bool    { return s.resource.Labels != nil }
+func (s *slot) isLogin() bool      { return s.resource.Kind == bucket.KindLogin }
+func (s *slot) isOwner() bool      { return s.name == "owner" }
+func (s *slot) isReader() bool     { return s.isLogin() && !s.isOwner() }
+func (s *slot) isNumbered() bool   { return s.resource.Name != "" }
+func (s *slot) isGuarding() bool   { return s.isProtected() && !s.isDesired() }
+func (s *slot) isProtected() bool  { return s.resource.Kind == buckettest.BucketKind.Kind && !s.exempt }
+func (s *slot) isMistaken() bool   { return s.omitted || s.renames > 0 }
+func (s *slot) isInDatabase() bool { return s == s.level.bucket || s.isLogin() }
+func (s *slot) isKept() bool       { return s.policies == orphaning || s.policies == observing }
 func (s *slot) isDesired() bool {
 	return !s.omitted && (s.level.parent == nil || s.level.parent.isDesired())
 }
@@ -122,17 +134,22 @@ func (s *slot) mayLoseData() bool {
 func newModel(p *platform) *model {
 	m := &model{platform: p, provider: buckettest.Start(p.Env)}
 	m.managedKinds = []schema.GroupVersionKind{buckettest.BucketKind, buckettest.CacheKind, buckettest.LoginKind}
+	m.provider.KeyBy(cloudKey)
 	p.install()
+	defaulted := m.random.IntN(3)
 	for i, kind := range []schema.GroupVersionKind{{}, p.parentKind, p.claim.GroupVersionKind()} {
 		l := &level{composition: p.newComposition(p.parentKind, scenario.Script{}), grace: pick(m, []string{"0s", briefGrace.String()})}
 		l.composition.Name += fmt.Sprint("-level", i)
 		l.composition.Annotations[v1.AnnotationDeletionGracePeriod] = l.grace
+		if i != defaulted {
+			l.home = address{providerConfig: "team", region: "south"}
+		}
 		if i > 0 {
 			l.parent = m.addSlot(m.levels[i-1], kind, fmt.Sprint(strings.ToLower(kind.Kind), i-1))
 			l.parent.resource.Spec = p.ParseYAML("compositionRef: {name: %s}", l.composition.Name)
 		}
-		l.bucket = m.addManaged(l, buckettest.BucketKind, fmt.Sprint("bucket", i), "")
-		m.addManaged(l, buckettest.CacheKind, fmt.Sprint("cache", i), "")
+		l.bucket = m.addManaged(l, buckettest.BucketKind, fmt.Sprint("bucket", i))
+		m.addManaged(l, buckettest.CacheKind, fmt.Sprint("cache", i))
 		m.levels = append(m.levels, l)
 	}
 	m.addLogins()
@@ -148,20 +165,21 @@ func newModel(p *platform) *model {
 
 func (m *model) addLogins() {
 	for _, name := range []string{"ann", "bob", "eve"} {
-		m.addManaged(m.levels[0], buckettest.LoginKind, name, "bucket: bucket0").resource.Name = name + "-" + m.Namespace
+		m.addManaged(m.levels[0], buckettest.LoginKind, name).resource.Name = name + "-" + m.Namespace
 	}
 	for i, l := range m.levels[1:] {
-		m.addManaged(l, buckettest.LoginKind, fmt.Sprint("reader", i+1), "bucket: "+l.bucket.name)
+		m.addManaged(l, buckettest.LoginKind, fmt.Sprint("reader", i+1))
 	}
-	l := pick(m, m.levels)
-	m.addManaged(l, buckettest.LoginKind, "owner", `owner: "true", bucket: `+l.bucket.name)
+	m.addManaged(pick(m, m.levels), buckettest.LoginKind, "owner")
 }
 
-func (m *model) addManaged(l *level, kind schema.GroupVersionKind, name, settings string) *slot {
+func (m *model) owner() *slot { return m.slotsWith((*slot).isOwner)[0] }
+
+func (m *model) addManaged(l *level, kind schema.GroupVersionKind, name string) *slot {
 	s := m.addSlot(l, kind, name)
-	s.resource.Spec = m.ParseYAML("forProvider: {%s}", settings)
+	s.address = l.home
+	s.externalName = name
 	s.resource.Labels = map[string]string{buckettest.LabelTest: m.Namespace}
-	s.resource.Annotations = map[string]string{bucket.AnnotationExternalName: name}
 	return s
 }
 
@@ -180,7 +198,7 @@ func (m *model) slotsWith(matches func(*slot) bool) []*slot {
 
 // database returns the level's Bucket and its Logins.
 func (m *model) database(l *level) []*slot {
-	return m.slotsWith(func(s *slot) bool { return s == l.bucket || s.level == l && s.isLogin() })
+	return m.slotsWith(func(s *slot) bool { return s.level == l && s.isInDatabase() })
 }
 
 // slotNamed returns the slot of the object with the resource name and the metadata.name, or nil.
@@ -206,7 +224,7 @@ func (m *model) script(l *level) scenario.Script {
 	}
 	script := scenario.Script{Name: strconv.Itoa(l.version), Resources: scenario.Resources{}}
 	for _, s := range m.slotsWith(func(s *slot) bool { return s.level == l && !s.omitted }) {
-		script.Resources[s.resourceName()] = s.resource
+		script.Resources[s.resourceName()] = s.desired()
 	}
 	return script
 }
@@ -337,17 +355,16 @@ func (m *model) mismatch(s snapshot) string {
 		delete(held, o.GetUID())
 		in, synced := m.slotOf(o), framework.FindCondition(o, commonv1.TypeSynced)
 		isTwin := isHeld && in != nil && in.isManaged() && in.isDesired()
-		isReplaced := in != nil && o.GetAPIVersion() != in.resource.APIVersion
 		for problem, applies := range map[string]bool{
 			"is terminating":                      o.GetDeletionTimestamp() != nil,
 			"is neither desired nor held":         !isHeld && !desired.Has(o.GetUID()),
 			"is both desired and held":            isHeld && desired.Has(o.GetUID()),
 			"is not in service":                   !isHeld && (synced["status"] != "True" || xr.New(o, true).Paused()),
 			"has not run the current Composition": !m.isCurrent(o),
-			"is protected despite its exemption":  r.Reason == xr.HoldProtected && in.exempt && !isReplaced,
-			"has another external name":           in != nil && in.isManaged() && o.GetAnnotations()[bucket.AnnotationExternalName] != in.name,
+			"is protected despite its exemption":  r.Reason == xr.HoldProtected && in.exempt,
+			"has other policies":                  !isHeld && in != nil && in.isManaged() && protect.Orphans(o) != in.isKept(),
 			"is a twin that is not paused":        isTwin && synced["reason"] != commonv1.ReasonReconcilePaused,
-			"would destroy desired data":          isTwin && r.Effect != xr.EffectOrphans,
+			"would destroy protected data in use": isTwin && in.isProtected() && r.Effect != xr.EffectOrphans,
 		} {
 			if applies {
 				return fmt.Sprintf("%s %s", xr.IDOf(o), problem)
@@ -367,22 +384,15 @@ func (m *model) isCurrent(o *unstructured.Unstructured) bool {
 	})
 }
 
-// isReadable reports whether the slot has its data, or can read its bucket's with the saved password.
-func (m *model) isReadable(s *slot) bool {
-	if s.isLogin() {
-		return m.provider.ReadAs(s.name, s.password) == s.level.bucket.name
-	}
-	return m.provider.Read(s.name) == s.name
-}
-
 // await polls the cluster until pending returns "". It fails at once if data is lost without consent.
 func (m *model) await(what string, pending func(snapshot) string) (s snapshot) {
 	m.T.Helper()
 	m.Eventually(what, func() (bool, string) {
 		s = m.snapshot()
-		for _, lost := range m.slotsWith(func(in *slot) bool { return in.hasData && !m.isReadable(in) }) {
+		m.expectNoneAbandoned(s)
+		for _, lost := range m.slotsWith(func(in *slot) bool { return in.hasData && !m.isReadable(in, in.address) }) {
 			// A login can read nothing once the data is lost, which is the bucket's failure.
-			if !lost.mayLoseData() && (!lost.isLogin() || m.isReadable(lost.level.bucket)) {
+			if !lost.mayLoseData() && (!lost.isLogin() || m.isReadable(lost.level.bucket, lost.level.bucket.address)) {
 				m.T.Fatalf("the data or password of %s was lost without consent (protected=%t, desired=%t)%s", lost.name, lost.isProtected(), lost.isDesired(), s)
 			}
 			lost.hasData = false
@@ -406,13 +416,20 @@ func (m *model) verify() {
 	for _, s := range m.slots {
 		s.consent = ""
 		s.guards = slices.DeleteFunc(s.guards, func(guard *slot) bool { return s.isDesired() || !guard.isGuarding() })
-		switch {
-		case !s.isManaged() || !s.isDesired() || s.hasData:
-		case s.isLogin():
-			s.password, s.hasData = m.provider.LoginPassword(s.name), true
-		default:
-			m.provider.Write(s.name, s.name)
-			s.hasData = true
+		if s.isManaged() && s.isDesired() && !s.hasData {
+			m.fill(s)
 		}
 	}
+}
+
+func (m *model) fill(s *slot) {
+	if !m.exists(s) { // The prune of a twin has destroyed it, and the provider does not poll.
+		m.provider.Reconcile(m.objectsOf(s)...)
+	}
+	if account := m.provider.AccountOf(s.account()); s.isLogin() {
+		s.password = account.LoginPassword(s.key())
+	} else {
+		account.Write(s.key(), s.key())
+	}
+	s.hasData = true
 }

@@ -192,13 +192,32 @@ func (m *model) prune()  { m.pruneHold(pick(m, m.seen.holds)) }
 func (m *model) orphan() { m.pruneHold(m.markOrphans(pick(m, m.seen.holds))) }
 
 func (m *model) pruneHold(hold xr.Hold) {
-	m.confirm(hold)
+	m.confirm(m.spareOwner(hold))
 	m.awaitEnd(hold, nil)
+}
+
+// spareOwner orphans the owner if the hold would destroy it without its bucket, as after the rename of a
+// nested XR. The provider could never finish that deletion.
+func (m *model) spareOwner(hold xr.Hold) xr.Hold {
+	destroys := func(s *slot) func(xr.HeldResource) bool {
+		return func(r xr.HeldResource) bool {
+			return r.Effect == xr.EffectDestroys && m.slotNamed(r.ResourceName, r.Name) == s
+		}
+	}
+	owner := m.owner()
+	if !slices.ContainsFunc(hold.Resources, destroys(owner)) || slices.ContainsFunc(hold.Resources, destroys(owner.level.bucket)) {
+		return hold
+	}
+	return m.mark(hold, destroys(owner))
 }
 
 // markOrphans returns the hold once it destroys nothing.
 func (m *model) markOrphans(hold xr.Hold) xr.Hold {
-	destroys := func(r xr.HeldResource) bool { return r.Effect == xr.EffectDestroys }
+	return m.mark(hold, func(r xr.HeldResource) bool { return r.Effect == xr.EffectDestroys })
+}
+
+// mark asks to orphan the matching resources, and returns the hold once none matches.
+func (m *model) mark(hold xr.Hold, destroys func(xr.HeldResource) bool) xr.Hold {
 	for _, r := range hold.Resources {
 		if destroys(r) {
 			m.setPrune(r.ObjectID, xr.OrphanEntry(hold.ID))
@@ -222,6 +241,7 @@ func (m *model) pruneWithKill() {
 	if m.random.IntN(2) == 0 {
 		hold = m.markOrphans(hold)
 	}
+	hold = m.spareOwner(hold)
 	var remaining atomic.Int64
 	remaining.Store(1 + m.random.Int64N(int64(3+2*len(hold.Resources))))
 	m.T.Logf("  after %d writes", remaining.Load())

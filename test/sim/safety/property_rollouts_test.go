@@ -39,6 +39,7 @@ var (
 		{"release that the provider rejects", (*fleet).releaseRejected},
 		{"release that does not render", (*fleet).releaseFatal},
 		{"release with a long trial", (*fleet).releaseSlowly},
+		{"release that omits a provider config", (*fleet).releaseMisaddressed},
 	}
 	interventions = []fleetOperation{
 		{"fix or approve the release", (*fleet).finish},
@@ -193,6 +194,14 @@ func (f *fleet) releaseFatal() {
 	f.awaitHalt(watchv1alpha1.ReasonTooManyFailures)
 }
 
+func (f *fleet) releaseMisaddressed() {
+	f.prepare(0, shortPeriod)
+	f.target.Misaddressed = true
+	f.publish()
+	f.awaitHalt(watchv1alpha1.ReasonTooManyFailures)
+	f.await("all XRs to be healthy on the stable release", func() bool { return f.allRun(f.stable) })
+}
+
 // releaseSlowly revokes logins while a good release is progressing and paused. Only the revocation from
 // an XR on trial halts it.
 func (f *fleet) releaseSlowly() {
@@ -296,10 +305,11 @@ func (f *fleet) tearDown() {
 
 // finish supersedes a bad or aborted release with a good one, and completes the rollout.
 func (f *fleet) finish() {
-	if f.accept != nil || f.target.Typo != "" || f.target.Fatal || f.policy.IsAborted() {
+	if f.accept != nil || f.target.Typo != "" || f.target.Fatal || f.target.Misaddressed || f.policy.IsAborted() {
 		f.recoverCanaries()
 		f.prepare(0, shortPeriod)
-		f.target.Typo, f.target.Fatal = "", false
+		f.target.Typo = ""
+		f.target.Fatal, f.target.Misaddressed = false, false
 		f.publish()
 	}
 	if f.dropsExtra() {

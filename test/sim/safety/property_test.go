@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 )
 
 const (
@@ -77,8 +78,22 @@ var openings = [defaultSeeds]operation{
 	{"revoke during a hold", 1, (*model).hasAllDatabases, (*model).revokeDuringHold},
 	{"shorten the numbered list", 2, (*model).hasList, (*model).shortenList},
 	{"change the kinds", 2, (*model).hasDatabase, (*model).changeKinds},
-	{"change an external name", 1, (*model).hasProtectedDatabase, (*model).changeExternalName},
+	{"omit an observed database", 1, (*model).hasAllDatabases, (*model).omitObserved},
 	{"stop orphaning, and delete the claim", 1, (*model).hasAllDatabases, (*model).stopOrphaning},
+}
+
+// preludes are like openings, but leave the databases as they were. Each seed runs one before its opening.
+var preludes = [defaultSeeds]operation{
+	{"omit an orphaning database", 1, (*model).hasProtectedDatabase, (*model).omitOrphaning},
+	{"change and omit a provider config", 1, (*model).hasAddressedDatabase, (*model).changeProviderConfig},
+	{"omit a Bucket whose namesake has its ID", 1, (*model).hasDatabase, omitAlias(buckettest.BucketKind, address{id: "a"}, address{id: "A"})},
+	{"delete the claim of orphaning databases", 1, (*model).hasAllDatabases, (*model).deleteOrphaning},
+	{"change and omit a region", 1, (*model).hasAddressedDatabase, (*model).changeRegion},
+	{"omit a Cache whose namesake has another ID", 1, (*model).hasDatabase, omitNamesake(buckettest.CacheKind, address{id: "a"}, address{id: "b"})},
+	{"change and omit an external name", 1, (*model).hasProtectedDatabase, (*model).changeExternalName},
+	{"omit a Cache whose namesake has its region", 1, (*model).hasDatabase, omitAlias(buckettest.CacheKind, address{region: "east"}, address{region: "East"})},
+	{"omit a Bucket whose namesake has another region", 1, (*model).hasDatabase, omitNamesake(buckettest.BucketKind, address{region: "east"}, address{region: "west"})},
+	{"omit a Cache whose namesake has a default region", 1, (*model).hasDatabase, omitNamesake(buckettest.CacheKind, address{region: "east"}, address{})},
 }
 
 // TestDataIsLostOnlyWithConsent applies random sequences of operations, and checks that:
@@ -90,8 +105,13 @@ var openings = [defaultSeeds]operation{
 //   - A resource that is omitted together with protected data is as safe as that data. After a revert or
 //     an import, each login reads the data with its old password.
 //   - A login that is removed alone is deleted, also from a numbered list, and during a hold.
-//   - Another kind or external name loses no data, nor does an update that stops orphaning just before
-//     the deletion of the claim.
+//   - Another kind loses no data, nor does an update that stops orphaning just before the deletion of
+//     the claim.
+//   - No object leaves its data for another provider config, region or external name. An XR that
+//     refuses such a change deletes nothing.
+//   - Removing a resource destroys it despite a namesake with another ID or region. If the namesake
+//     manages the same external resource, only a prune destroys that, and only if it is unprotected.
+//   - A Bucket that orphans protects its logins. One that only observes does not.
 //   - Once the inputs are right and the holds are pruned, no undesired object remains.
 //   - A mistake that ends within the grace period deletes no object and no published key.
 //   - Neither a move nor a typo in an XRD creates or deletes an object.
@@ -102,6 +122,7 @@ var openings = [defaultSeeds]operation{
 //   - A revision that the provider rejects reaches at most maxFailed + maxInFlight XRs.
 //   - A protected resource is never deleted, and one that a release drops only after an approval.
 //   - An unprotected resource that is omitted alone is deleted, whatever state the rollout is in.
+//   - A release that omits the provider config of a database moves no XR.
 //   - A good release finishes.
 //   - No XR moves while a rollout is halted or aborted, or awaits an approval.
 //
@@ -152,10 +173,7 @@ func (m *model) run(seed uint64) {
 		if step%stepsPerFleetStep == 0 {
 			disturbed(m.fleet.step)
 		}
-		op := openings[seed%defaultSeeds]
-		if step > 0 {
-			op = m.nextOperation()
-		}
+		op := m.nextOperation(seed, step)
 		m.T.Log(op.name)
 		m.Cluster.Notef("STEP: %s", op.name)
 		disturbed(func() {
@@ -172,7 +190,13 @@ func (m *model) run(seed uint64) {
 	m.WaitAtRest()
 }
 
-func (m *model) nextOperation() operation {
+func (m *model) nextOperation(seed uint64, step int) operation {
+	switch step {
+	case 0:
+		return preludes[seed%defaultSeeds]
+	case 1:
+		return openings[seed%defaultSeeds]
+	}
 	isEnabled := func(op operation) bool { return op.enabled == nil || op.enabled(m) }
 	// Every operation is most revealing while a resource is held.
 	if i := slices.IndexFunc(m.assigned, isEnabled); i >= 0 && m.hasHolds() {
@@ -181,7 +205,7 @@ func (m *model) nextOperation() operation {
 		return op
 	}
 	var choices []operation
-	for _, op := range slices.Concat(operations, openings[:]) {
+	for _, op := range slices.Concat(operations, openings[:], preludes[:]) {
 		if isEnabled(op) {
 			choices = append(choices, slices.Repeat([]operation{op}, op.weight)...)
 		}
