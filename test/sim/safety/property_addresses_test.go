@@ -116,7 +116,7 @@ func (m *model) addressedLevels() []*level {
 func (m *model) hasAddressedDatabase() bool { return len(m.addressedLevels()) > 0 }
 
 // expectRefused publishes a mistake in the addresses of a database, and reverts it after the grace period.
-// The same edit omits the level's Caches, which must keep their data too. The XR and its claim must
+// The same edit omits the level's Caches, which must keep their data too. The XR must
 // report the text.
 func (m *model) expectRefused(l *level, text string, mistake func(*address)) {
 	m.T.Helper()
@@ -137,7 +137,7 @@ func (m *model) expectRefused(l *level, text string, mistake func(*address)) {
 	owner := m.parentOf(m.objectsOf(l.bucket)[0])
 	m.awaitMessage(owner, text)
 	if claim := m.parentOf(owner); claim.GetKind() == m.root.GetKind() {
-		m.awaitMessage(claim, text)
+		m.awaitMessage(claim, "cannot change the") // A tenant may not see the addresses.
 	}
 	refused := time.Now()
 	m.await("the grace period to pass", func(snapshot) string {
