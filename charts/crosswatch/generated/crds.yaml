@@ -9852,12 +9852,6 @@ spec:
                     must be set. In a pattern, `*` matches any sequence of characters.
                   minProperties: 1
                   properties:
-                    composition:
-                      description: Composition is a pattern for the name of the Composition
-                        of the resource's XR.
-                      maxLength: 253
-                      pattern: ^[a-z0-9.*-]+$
-                      type: string
                     kinds:
                       description: |-
                         Kinds selects resources of any of these kinds. A provider-kubernetes Object has both its own
@@ -9978,12 +9972,6 @@ spec:
                     must be set. In a pattern, `*` matches any sequence of characters.
                   minProperties: 1
                   properties:
-                    composition:
-                      description: Composition is a pattern for the name of the Composition
-                        of the resource's XR.
-                      maxLength: 253
-                      pattern: ^[a-z0-9.*-]+$
-                      type: string
                     kinds:
                       description: |-
                         Kinds selects resources of any of these kinds. A provider-kubernetes Object has both its own
@@ -11083,8 +11071,9 @@ spec:
                     rollout would delete.
                   properties:
                     effect:
-                      description: Effect is Destroys or Orphans, or Deletes for an
-                        object without data of its own.
+                      description: |-
+                        Effect is Destroys or Orphans, or Deletes for an object without data of its own. It is LosesKeys
+                        for a Release or Workspace that stays, but loses keys of its values or variables.
                       type: string
                     example:
                       description: Example is one of the XRs that have such a resource.
@@ -11106,6 +11095,10 @@ spec:
                       type: object
                     kind:
                       description: Kind of the resources.
+                      type: string
+                    lostKeys:
+                      description: LostKeys names the keys that the resource of the
+                        example XR would lose.
                       type: string
                     needsPrune:
                       description: NeedsPrune is true if the resources await a prune

@@ -54,12 +54,6 @@ spec:
                     must be set. In a pattern, `*` matches any sequence of characters.
                   minProperties: 1
                   properties:
-                    composition:
-                      description: Composition is a pattern for the name of the Composition
-                        of the resource's XR.
-                      maxLength: 253
-                      pattern: ^[a-z0-9.*-]+$
-                      type: string
                     kinds:
                       description: |-
                         Kinds selects resources of any of these kinds. A provider-kubernetes Object has both its own
@@ -180,12 +174,6 @@ spec:
                     must be set. In a pattern, `*` matches any sequence of characters.
                   minProperties: 1
                   properties:
-                    composition:
-                      description: Composition is a pattern for the name of the Composition
-                        of the resource's XR.
-                      maxLength: 253
-                      pattern: ^[a-z0-9.*-]+$
-                      type: string
                     kinds:
                       description: |-
                         Kinds selects resources of any of these kinds. A provider-kubernetes Object has both its own

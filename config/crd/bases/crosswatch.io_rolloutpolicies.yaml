@@ -454,8 +454,9 @@ spec:
                     rollout would delete.
                   properties:
                     effect:
-                      description: Effect is Destroys or Orphans, or Deletes for an
-                        object without data of its own.
+                      description: |-
+                        Effect is Destroys or Orphans, or Deletes for an object without data of its own. It is LosesKeys
+                        for a Release or Workspace that stays, but loses keys of its values or variables.
                       type: string
                     example:
                       description: Example is one of the XRs that have such a resource.
@@ -477,6 +478,10 @@ spec:
                       type: object
                     kind:
                       description: Kind of the resources.
+                      type: string
+                    lostKeys:
+                      description: LostKeys names the keys that the resource of the
+                        example XR would lose.
                       type: string
                     needsPrune:
                       description: NeedsPrune is true if the resources await a prune
