@@ -281,8 +281,8 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 			t.Errorf("%s is not %s in %v", object, want, changes)
 		}
 	}
-	if x := report.Of("collector"); len(x.Changes) == 0 || !slices.Equal(x.Changes[0].Holds, []string{"IncompleteInputs"}) {
-		t.Errorf("got %+v, want the deletion of the inherited resource to be held", x)
+	if x := report.Of("collector"); len(x.Changes) == 0 || x.Changes[0].Name != "inherited" || len(x.Changes[0].Holds) > 0 {
+		t.Errorf("got %+v, want the deletion of the inherited resource", x)
 	}
 	failures := report.Failures()
 	causes := map[string]string{
