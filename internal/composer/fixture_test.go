@@ -35,6 +35,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
@@ -194,6 +195,11 @@ func (f *fixture) writes() []string {
 func (f *fixture) Run(_ context.Context, step functionrunner.Step) (*pipeline.StepResult, error) {
 	f.recorded = append(f.recorded, "run "+step.Name)
 	request := roundTrip(step.Request)
+	for _, observed := range request.GetObserved().GetResources() {
+		for key, value := range observed.GetConnectionDetails() {
+			step.Secrets.Add(redact.Value{Key: key, Data: value})
+		}
+	}
 	i := slices.IndexFunc(f.calls, func(c call) bool { return c.step == step.Name && proto.Equal(c.request, request) })
 	if i < 0 || step.BypassCache {
 		i, f.calls = len(f.calls), append(f.calls, call{step.Name, request, f.respond[step.Name](request)})

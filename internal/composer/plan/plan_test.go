@@ -184,6 +184,7 @@ func (w *world) trace(c change) *model.Trace {
 	for _, name := range slices.Sorted(maps.Keys(w.objects)) {
 		t.Observed.Observed = append(t.Observed.Observed, observationOf(name, w.objects[name]))
 	}
+	t.Observed.ConfigDefaults = model.ConfigDefaults{{Group: "sql.example.org", Version: "v1", Kind: "Database"}: {"name": "default"}}
 	t.Observed.MarkUndesired(t.Job.Hold)
 	t.Desired.Pipeline = pipeline.Output{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{}}, Withheld: strings.Fields(c.Withheld)}
 	for name, fields := range c.Desired {
