@@ -30,6 +30,7 @@ type Options struct {
 	// DeletionPolicies is true if Crossplane runs with --enable-function-controlled-deletion.
 	DeletionPolicies bool
 	// XRDs limits the work to the named XRDs, with their XRs and claims. Empty means the whole cluster.
+	// It lets tests share a cluster. Their XRs must belong to one namespace.
 	XRDs []string
 	// Ignore names the checks whose blockers the user accepts. They become warnings.
 	Ignore []string

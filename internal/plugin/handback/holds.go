@@ -117,7 +117,7 @@ func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) 
 		"Until the rollback ends, ProtectionPolicy "+in.protectionName()+" protects all resources, so deleting any XR needs a confirmation.",
 		"To undo that, see \"Attach a resource again\" in docs/migrate/rollback-checks.md.",
 		func(ctx context.Context) error {
-			if err := in.protectAll(ctx); err != nil {
+			if err := in.protectAll(ctx, c); err != nil {
 				return err
 			}
 			// The detachment ends the finding, so it comes last.
@@ -188,16 +188,13 @@ func (in *inspection) protectionName() string {
 
 // protectAll makes the operator hold whatever a pipeline omits once it no longer observes a detached
 // resource. Cleanup deletes the policy.
-func (in *inspection) protectAll(ctx context.Context) error {
-	rules := []any{fields{"composition": "*"}}
-	if len(in.XRDs) > 0 {
-		rules = make([]any, 0, len(in.compositions))
-		for _, c := range in.compositions {
-			rules = append(rules, fields{"composition": c.Name})
-		}
+func (in *inspection) protectAll(ctx context.Context, c composite) error {
+	rule := fields{"resourceName": "*"}
+	if tenant := v1.TenantOf(c); len(in.XRDs) > 0 && tenant != "" {
+		rule["namespaces"] = []any{tenant}
 	}
 	policy := stubOf(xr.ObjectID{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.KindProtectionPolicy, Name: in.protectionName()})
-	policy.Object["spec"] = fields{"protect": rules}
+	policy.Object["spec"] = fields{"protect": []any{rule}}
 	if _, err := in.Dynamic.Resource(protectionPolicies).Apply(ctx, policy.GetName(), policy, metav1.ApplyOptions{FieldManager: fieldManager, Force: true}); err != nil {
 		return fmt.Errorf("cannot apply ProtectionPolicy %q: %w", policy.GetName(), err)
 	}

@@ -73,7 +73,7 @@ func (c *testCluster) eventually(isWanted func(string) bool, args ...string) str
 
 func (c *testCluster) protectAll() {
 	c.t.Helper()
-	c.bash(".", `kubectl create -f - <<<'{"apiVersion": "crosswatch.io/v1alpha1", "kind": "ProtectionPolicy", "metadata": {"name": "all"}, "spec": {"protect": [{"composition": "*"}]}}'`)
+	c.bash(".", `kubectl create -f - <<<'{"apiVersion": "crosswatch.io/v1alpha1", "kind": "ProtectionPolicy", "metadata": {"name": "all"}, "spec": {"protect": [{"resourceName": "*"}]}}'`)
 }
 
 // waitDenied waits until a dry run of the deletion fails with the text. Admission changes take effect after a delay.
