@@ -12,6 +12,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
@@ -264,6 +265,11 @@ func TestRolloutKeepsProtectedAndSharedDataThatASkippedRevisionOrphans(t *testin
 		env.Wait(v1alpha1.ReasonWouldDelete, `resource "data"`, "get no Orphan policy from it: 1")
 		env.ApproveDeletions("data")
 		env.ExpectUpdated(2, v1alpha1.ReasonRolloutComplete, "prune")
+		if env.Kind == buckettest.CacheKind { // Only --orphan keeps an unprotected resource.
+			id := env.Data.WaitHeld(env.App("db-1"), "data Shared Destroys")
+			env.Data.Prune(env.Object(env.Kind, env.WaitHold(env.App("db-1")).Resources[0].Name), xr.OrphanEntry(id))
+			env.Data.WaitHeld(env.App("db-1"), "data Shared Orphans")
+		}
 		env.Prune("db-1")
 		env.Data.WaitHeld(env.App("db-1"))
 		env.ExpectKept()
