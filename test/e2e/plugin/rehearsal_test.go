@@ -275,7 +275,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 		"ConfigMap/dropped (shop)": preview.ChangeRemoved, "ConfigMap/new (shop)": preview.ChangeAdded,
 		"ConfigMap/changed (shop)": preview.ChangeModified, "XDatabase/orders-xr": preview.ChangeModified,
 		"Secret/orders (shop)": preview.ChangeModified, "Secret/users (shop)": preview.ChangeAdded,
-		"ConfigMap/copy (shop)": preview.ChangeModified, "ConfigMap/inherited (shop)": "",
+		"ConfigMap/copy (shop)": preview.ChangeModified, "ConfigMap/inherited (shop)": preview.ChangeRemoved,
 	} {
 		if changes[object] != want {
 			t.Errorf("%s is not %s in %v", object, want, changes)
