@@ -9,6 +9,8 @@ import (
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -59,6 +61,11 @@ func TestRolloutThatLosesAKeyAwaitsApproval(t *testing.T) {
 				}
 				env.Define(framework.AppKind, step("persistence: small"))
 				env.WaitReady(env.CreateXR(framework.AppKind, "app", framework.ComposedBy(env.Composition.Name)))
+				db := env.Object(kind, "db")
+				env.WaitUID(db)
+				// Conditions without a generation stand in for a provider that accepts every update.
+				env.Must(env.Client.Status().Patch(t.Context(), db, client.RawPatch(types.MergePatchType,
+					[]byte(`{"status":{"conditions":[{"type":"Ready","status":"True"},{"type":"Synced","status":"True"}]}}`))))
 				env.Govern("maxInFlight: 1")
 
 				t.Log("A changed value and a new key need no approval.")
