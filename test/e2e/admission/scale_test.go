@@ -12,7 +12,6 @@ import (
 	"time"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,20 +31,18 @@ func TestNamespaceIsCheckedInTimeAmongHundredsOfProtectedKinds(t *testing.T) {
 	}
 	groups := make([]string, kinds/10)
 	for i := range groups {
-		groups[i] = fmt.Sprintf("service%d.m.example.org", i)
+		groups[i] = fmt.Sprintf("service%d.m.%s.example.org", i, env.Namespace)
 	}
 	role := framework.ClusterRole(env.Namespace)
 	role.Rules = []rbacv1.PolicyRule{{APIGroups: groups, Resources: []string{"*"}, Verbs: []string{"list"}}}
 	create(t, role)
 	runKubectl(t, fmt.Sprintf("create clusterrolebinding %s --clusterrole=%[1]s --user=%s", role.Name, framework.OperatorUser))
-	t.Cleanup(func() {
-		env.Must(env.Client.DeleteAllOf(framework.CleanupContext(t), &extv1.CustomResourceDefinition{}, client.MatchingLabels{"test": env.Namespace}))
-	})
+	// The CRDs stay, because finalizing them would slow down the later tests.
 	env.Concurrently(kinds, func(i int) error {
 		return env.Client.Create(t.Context(), &unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition,
-  metadata: {name: k%[1]ddatabases.%[2]s, labels: {test: %[3]s}}, spec: {group: %[2]s, scope: Namespaced, names: {kind: K%[1]dDatabase, plural: k%[1]ddatabases},
+  metadata: {name: k%[1]ddatabases.%[2]s}, spec: {group: %[2]s, scope: Namespaced, names: {kind: K%[1]dDatabase, plural: k%[1]ddatabases},
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {
-  forProvider: {type: object, properties: {%[4]s}}}}}}}}]}}`, i, groups[i/10], env.Namespace, strings.Join(fields, ", "))})
+  forProvider: {type: object, properties: {%[3]s}}}}}}}}]}}`, i, groups[i/10], strings.Join(fields, ", "))})
 	})
 	startOperator(t).waitForWebhooks()
 	env.Eventually("the webhook to match all kinds", func() (bool, string) {
