@@ -35,7 +35,7 @@ var (
 		{Name: "region", Path: specPath("forProvider.region")},
 		{Name: "location", Path: specPath("forProvider.location"), canonical: canonicalLocation},
 		{Name: "project", Path: specPath("forProvider.project")},
-		{Name: "namespace", Path: specPath("forProvider.namespace")},
+		{Name: "namespace", Path: specPath("forProvider.namespace"), canonical: canonicalTarget},
 	}
 	objectAddress = slices.Concat(managedAddress, []*AddressPart{
 		{Name: "manifest API group", Path: specPath("forProvider.manifest.apiVersion"), canonical: canonicalGroup},
@@ -53,6 +53,15 @@ func canonicalConfig(_ *unstructured.Unstructured, name string) string {
 
 func canonicalLocation(_ *unstructured.Unstructured, location string) string {
 	return strings.ToLower(strings.ReplaceAll(location, " ", ""))
+}
+
+// canonicalTarget follows provider-helm, which installs a namespaced Release in its own namespace by
+// default, and does not late-initialize the field.
+func canonicalTarget(mr *unstructured.Unstructured, namespace string) string {
+	if mr.GroupVersionKind().GroupKind() == (schema.GroupKind{Group: "helm.m.crossplane.io", Kind: "Release"}) {
+		return cmp.Or(namespace, mr.GetNamespace())
+	}
+	return namespace
 }
 
 func canonicalGroup(_ *unstructured.Unstructured, apiVersion string) string {
