@@ -108,7 +108,10 @@ func TestPruneDeletesGrantsFirstAndCredentialsLast(t *testing.T) {
 }
 
 func TestNewEntryOfAListDoesNotTakeOverAHeldObject(t *testing.T) {
-	for _, steps := range [][]string{{"0=b", "", "0=d"}, {"user1=b", "", "user1=d"}, {"user4=a user7=b", "user4=a", "user4=a user7=d"}, {"0=a 1=b 2=c", "0=a 1=c", "0=a", "0=a 1=d"}} {
+	for _, steps := range [][]string{
+		{"0=b", "", "0=d"}, {"user1=b", "", "user1=d"}, {"user4=a user7=b", "user4=a", "user4=a user7=d"}, {"0=a 1=b 2=c", "0=a 1=c", "0=a", "0=a 1=d"},
+		{"queue-1=a bucket-2=b", "queue-1=a", "queue-1=a bucket-2=d"}, {"0=b", "0=c", "", "0=d"}, {"0=b", "0=d", "0=b", "", "0=d"},
+	} {
 		f := newFixture(t, v1.ScopeNamespaced, "make").protectThings()
 		var out output
 		for _, revision := range steps {
@@ -123,7 +126,10 @@ func TestNewEntryOfAListDoesNotTakeOverAHeldObject(t *testing.T) {
 }
 
 func TestRevertReturnsToAHeldObjectWhoseMetadataNameWasIgnored(t *testing.T) {
-	for _, steps := range [][]string{{"db", "db=named", "", "db=named"}, {"db=first", "db=named", "", "db=named"}, {"0", "0=named", "", "0=named"}} {
+	for _, steps := range [][]string{
+		{"db", "db=named", "", "db=named"}, {"db=first", "db=named", "", "db=named"}, {"0", "0=named", "", "0=named"},
+		{"db1=first", "db1=named", "", "db1=named"}, {"k8s-1=first", "k8s-1=second", "k8s-1=named", "", "k8s-1=named"},
+	} {
 		f := newFixture(t, v1.ScopeNamespaced, "make").protectThings()
 		for _, revision := range steps {
 			f.desiresPasswords(revision)
@@ -132,6 +138,18 @@ func TestRevertReturnsToAHeldObjectWhoseMetadataNameWasIgnored(t *testing.T) {
 		if refs := f.app().ResourceRefs(); len(refs) != 1 || refs[0].Name == "named" || f.hold != nil {
 			t.Errorf("%q: got the references %v and the hold %v, want only the first object", steps, refs, f.hold)
 		}
+	}
+}
+
+func TestChangingIgnoredNamesStopCausingWrites(t *testing.T) {
+	f := newFixture(t, v1.ScopeNamespaced, "make")
+	var out output
+	for _, name := range []string{"a", "b", "c", "d", "e"} {
+		f.desires("make", map[string]object{"db1": thing(name, object{"size": "small"})})
+		out = mustCompose(t, f)
+	}
+	if len(out.Wrote) > 0 {
+		t.Errorf("got the writes %v, want none", out.Wrote)
 	}
 }
 

@@ -57,6 +57,7 @@ const (
 	// AnnotationFormerResourceNames is set by the operator on a composed resource that has moved. It is a JSON
 	// list of the resource names to which a revert can move the object back, most recent first.
 	// A name has the prefix "=" if the object left it without an entry in AnnotationMoved.
+	// An entry that starts with "@" is a metadata.name that the operator ignores.
 	AnnotationFormerResourceNames = "crosswatch.io/former-resource-names"
 	// AnnotationExternalName identifies the external resource of a managed resource.
 	AnnotationExternalName = "crossplane.io/external-name"

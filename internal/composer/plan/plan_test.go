@@ -90,7 +90,7 @@ const gracePeriod = 10 * time.Second
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // A world stands in for the stages around the plan. It stores the patches and the status of each plan. A deleted
-// object is terminating for one reconcile, and an apply changes nothing.
+// object is terminating for one reconcile, and an apply stores only the former names.
 type world struct {
 	story
 
@@ -260,6 +260,16 @@ func (w *world) reconcile(c change) {
 	}
 	w.print(&t.Plan)
 	w.store(&t.Plan)
+	w.storeFormerNames(t)
+}
+
+func (w *world) storeFormerNames(t *model.Trace) {
+	for _, res := range t.Plan.Apply {
+		names := res.Object.GetAnnotations()[v1.AnnotationFormerResourceNames]
+		if stored := t.Observed.ObservedAt(res.Ref); stored != nil && names != "" {
+			merge(stored.Object, model.MetadataPatch("annotations", object{v1.AnnotationFormerResourceNames: names}))
+		}
+	}
 }
 
 func (w *world) store(p *model.Plan) {

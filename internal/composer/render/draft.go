@@ -40,6 +40,8 @@ type Resource struct {
 
 	// generated is true if the pipeline did not name the object.
 	generated bool
+	// requested is the metadata.name that the pipeline returned.
+	requested string
 }
 
 // Status is the desired status of an XR.

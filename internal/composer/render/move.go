@@ -27,6 +27,13 @@ const maxFormerNames = 20
 // moves. The mover ignores such a name, so that a resource with another metadata.name can reuse it.
 const undeclared = "="
 
+// An alias is an entry among the former names that records an ignored metadata.name. The limit ends
+// the writes if a pipeline returns a random name in each run.
+const (
+	aliasPrefix = "@"
+	maxAliases  = 3
+)
+
 // A mover chooses the resource name under which a pipeline observes each object.
 type mover struct {
 	moves xr.Moves
@@ -186,8 +193,27 @@ func (o *Observation) FormerNames() []string {
 }
 
 func (o *Observation) formerEntries() []string {
-	names := o.listIn(v1.AnnotationFormerResourceNames)
+	names := slices.DeleteFunc(o.listIn(v1.AnnotationFormerResourceNames), isAlias)
 	return names[:min(len(names), maxFormerNames)]
+}
+
+func isAlias(entry string) bool { return strings.HasPrefix(entry, aliasPrefix) }
+
+func (o *Observation) aliases() []string {
+	return slices.DeleteFunc(o.listIn(v1.AnnotationFormerResourceNames), func(entry string) bool { return !isAlias(entry) })
+}
+
+// aliasesAfter returns the aliases that isPredecessor needs once the resources have written the object.
+func (o *Observation) aliasesAfter(group []*Resource) []string {
+	i := slices.IndexFunc(group, func(res *Resource) bool { return !res.generated && res.requested != o.Ref.Name })
+	if i < 0 || !o.mayBeListEntry() {
+		return nil
+	}
+	aliases := o.aliases()
+	if alias := aliasPrefix + group[i].requested; len(aliases) < maxAliases && !slices.Contains(aliases, alias) {
+		aliases = append(aliases, alias)
+	}
+	return aliases
 }
 
 // DerivesNameOf reports whether the object's name was derived from this XR's UID, for its present
@@ -228,6 +254,7 @@ func (d *Draft) recordMoves() error {
 			left = o.Object.GetAnnotations()[v1.AnnotationCompositionResourceName]
 		}
 		former := formerNames(append([]string{undeclared + left}, o.Former...), present...)
+		former = append(former, o.aliasesAfter(group)...)
 		if len(former) == 0 {
 			continue
 		}

@@ -10,7 +10,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/validate/content"
@@ -84,48 +83,33 @@ func (d *Draft) canReturn(o *Observation, name string) bool {
 func (d *Draft) counterpart(name string, object *unstructured.Unstructured, observed *Observation) *Observation {
 	isOfKind := func(o *Observation) bool { return o.Ref.GVK.GroupKind() == object.GroupVersionKind().GroupKind() }
 	if observed != nil && isOfKind(observed) {
-		if !d.isPredecessor(observed, object.GetName()) {
+		if !isPredecessor(observed, object.GetName()) {
 			return observed
 		}
 		observed = nil
 	}
 	for _, o := range d.state.Observed {
-		if o.Name == name && isOfKind(o) && o.Object.GetDeletionTimestamp() == nil && !d.isPredecessor(o, object.GetName()) {
+		if o.Name == name && isOfKind(o) && o.Object.GetDeletionTimestamp() == nil && !isPredecessor(o, object.GetName()) {
 			return o
 		}
 	}
 	return observed
 }
 
-var (
-	// numbered matches resource names such as "user2" and "user-2-grant", but not "s3-bucket".
-	numbered = regexp.MustCompile(`\d+$|\b\d+\b`)
-	// versioned matches the version in a resource name such as "db-v2".
-	versioned = regexp.MustCompile(`\bv\d+\b`)
-)
+// numbered matches resource names such as "user0" and "user-0-grant", but not "s3-bucket".
+var numbered = regexp.MustCompile(`\d$|\b\d+\b`)
 
-// isListEntry reports whether a number in the resource name is a position: it is one at which lists
-// start, or another resource differs only in its numbers. "s3" and "postgres-15" alone are names.
-func (d *Draft) isListEntry(name string) bool {
-	numbers := numbered.FindAllString(versioned.ReplaceAllString(name, "v"), -1)
-	if len(numbers) == 0 {
-		return false
-	}
-	isFirst := func(number string) bool {
-		position, err := strconv.Atoi(number)
-		return err == nil && position <= 1
-	}
-	pattern := numbered.ReplaceAllString(name, "0")
-	isSibling := func(other string) bool { return other != name && numbered.ReplaceAllString(other, "0") == pattern }
-	return slices.ContainsFunc(numbers, isFirst) || slices.ContainsFunc(slices.Collect(maps.Keys(d.desired)), isSibling) ||
-		slices.ContainsFunc(d.state.Observed, func(o *Observation) bool { return isSibling(o.Name) })
+// mayBeListEntry is false if the resource name identifies the object, whatever its metadata.name.
+func (o *Observation) mayBeListEntry() bool {
+	return o.Object.GetGenerateName() == "" && numbered.MatchString(o.Name)
 }
 
-// isPredecessor reports whether a resource with the metadata.name is a new entry of a numbered list, in the position
-// of an undesired object. That object holds other data, and must not be overwritten. Any other resource name
-// identifies its object, so that a revert finds it even if its metadata.name was being ignored.
-func (d *Draft) isPredecessor(o *Observation, objectName string) bool {
-	return o.WasUndesired && objectName != "" && objectName != o.Ref.Name && o.Object.GetGenerateName() == "" && d.isListEntry(o.Name)
+// isPredecessor reports whether a resource with the metadata.name is a new entry of a numbered list,
+// in the position of an undesired object. That object holds other data, and must not be overwritten.
+// A revert differs in that it asks for a name under which the pipeline has already used the object.
+func isPredecessor(o *Observation, objectName string) bool {
+	return o.WasUndesired && objectName != "" && objectName != o.Ref.Name && o.mayBeListEntry() &&
+		!slices.Contains(o.aliases(), aliasPrefix+objectName)
 }
 
 // namesOf returns the identities of the explicitly named objects.
@@ -147,7 +131,7 @@ func (d *Draft) renderOne(name string, object *unstructured.Unstructured, observ
 	if object.GetAPIVersion() == "" || object.GetKind() == "" {
 		return nil, errors.New("it has no apiVersion or no kind")
 	}
-	generated := object.GetName() == ""
+	requested := object.GetName()
 	if err := d.setName(object, name, observed); err != nil {
 		return nil, err
 	}
@@ -161,7 +145,8 @@ func (d *Draft) renderOne(name string, object *unstructured.Unstructured, observ
 			GVK: object.GroupVersionKind(), Namespace: object.GetNamespace(), Name: object.GetName(),
 		},
 		Object:    object,
-		generated: generated,
+		generated: requested == "",
+		requested: requested,
 		Ready:     d.desired[name].GetReady() == fnv1.Ready_READY_TRUE,
 	}, nil
 }
