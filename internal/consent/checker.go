@@ -12,6 +12,7 @@ package consent
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -107,10 +108,11 @@ func (k *check) denial(ctx context.Context, obj *unstructured.Unstructured, poli
 	return k.contentsDenial(ctx, obj, policy)
 }
 
-// hasCopiedAnnotation reports whether an object without an XR only looks composed. For example, a
-// ReplicaSet has the annotations of its Deployment, but not its labels.
+// hasCopiedAnnotation reports whether an object without an XR only looks composed. Controllers copy
+// annotations and labels to their dependents, such as a StatefulSet, but not the field managers.
 func hasCopiedAnnotation(obj *unstructured.Unstructured) bool {
-	return metav1.GetControllerOfNoCopy(obj) != nil && obj.GetLabels()[v1.LabelComposite] == "" &&
+	isOfXR := func(entry metav1.ManagedFieldsEntry) bool { return v1.IsOwner(entry.Manager) }
+	return metav1.GetControllerOfNoCopy(obj) != nil && !slices.ContainsFunc(obj.GetManagedFields(), isOfXR) &&
 		xr.New(obj, false).Records().ProtectedData.Count == 0
 }
 
