@@ -48,7 +48,7 @@ func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Uns
 	if namespace.GetDeletionTimestamp() != nil {
 		return "", nil
 	}
-	served, err := Discover(ctx, k.Discovery)
+	served, err := k.discover(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -73,22 +73,14 @@ func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Uns
 		}
 		failure = errors.Join(failure, err)
 	}
-	return "", errors.Join(failure, k.checkFailedGroups(ctx, served.Failed))
+	return "", errors.Join(failure, k.checkFailedGroups(served.Failed))
 }
 
 // checkFailedGroups ignores an aggregated API that no rule names, so that a broken metrics server does
 // not deny the deletion of every namespace.
-func (k *check) checkFailedGroups(ctx context.Context, failed sets.Set[string]) error {
-	if failed.Len() == 0 {
-		return nil
-	}
-	crds, err := CustomResources(ctx, k.Cache)
-	if err != nil {
-		return err
-	}
-	custom := GroupsOf(crds)
+func (k *check) checkFailedGroups(failed sets.Set[string]) error {
 	for _, group := range sets.List(failed) {
-		if slices.Contains(custom, group) || k.rules.NamesGroup(group) {
+		if k.rules.NamesGroup(group) {
 			return &ReadError{Subject: fmt.Sprintf("the kinds of API group %q", group), Err: errors.New("discovery failed")}
 		}
 	}
@@ -98,7 +90,7 @@ func (k *check) checkFailedGroups(ctx context.Context, failed sets.Set[string]) 
 // mrdDenial checks an MRD that no package owns. The deletion of its CRD bypasses admission, so the MRD
 // stands for the protected composed resources of its kind.
 func (k *check) mrdDenial(ctx context.Context, mrd *unstructured.Unstructured) (string, error) {
-	served, err := Discover(ctx, k.Discovery)
+	served, err := k.discover(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -108,7 +100,7 @@ func (k *check) mrdDenial(ctx context.Context, mrd *unstructured.Unstructured) (
 	})
 	found, err := k.search(ctx, kinds, metav1.NamespaceAll)
 	if found == "" {
-		return "", errors.Join(err, k.checkFailedGroups(ctx, served.Failed.Intersection(sets.New(resource.Group))))
+		return "", errors.Join(err, k.checkFailedGroups(served.Failed.Intersection(sets.New(resource.Group))))
 	}
 	// The user may not be allowed to see the objects.
 	return fmt.Sprintf("deleting %s %q would remove composed resources that may contain data. To keep the data, delete it with --cascade=orphan. %s",

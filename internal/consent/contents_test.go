@@ -4,6 +4,7 @@
 package consent
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/discovery"
@@ -49,12 +51,12 @@ func (r responses) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 func newChecker(t *testing.T, r responses) *Checker {
 	t.Helper()
 	r["api"] = "{versions: []}"
-	r["apis"] = "{groups: [{name: example.org, versions: [{groupVersion: example.org/v1, version: v1}]}]}"
+	r["apis"] = cmp.Or(r["apis"], "{groups: [{name: example.org, versions: [{groupVersion: example.org/v1, version: v1}]}]}")
 	r["v1"] = "{groupVersion: example.org/v1, resources: [{name: databases, kind: Database, namespaced: true, verbs: [list, delete]}]}"
 	server := httptest.NewServer(r)
 	t.Cleanup(server.Close)
 	scheme := runtime.NewScheme()
-	if err := errors.Join(v1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(v1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme), extv1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
 	xrd := &v1.CompositeResourceDefinition{}
@@ -63,7 +65,9 @@ func newChecker(t *testing.T, r responses) *Checker {
 	xrd.Spec.Scope = new(v1.ScopeNamespaced)
 	xrd.Status.Controllers.CompositeResourceType.APIVersion = "example.org/v1"
 	xrd.Status.Controllers.CompositeResourceType.Kind = "App"
-	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(xrd).Build()
+	crd := &extv1.CustomResourceDefinition{}
+	crd.Name = "databases.example.org"
+	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(xrd, crd).Build()
 	cfg := &rest.Config{Host: server.URL, QPS: -1}
 	return &Checker{Cache: cache, Policies: cache, Live: dynamic.NewForConfigOrDie(cfg), Discovery: discovery.NewDiscoveryClientForConfigOrDie(cfg)}
 }
@@ -85,6 +89,11 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 		return "{apiVersion: example.org/v1, kind: DatabaseList, items: [" + object("Database", "db", metadata...) + "]}"
 	}
 	owned := list(composed, ofApp)
+	const crd = "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: databases.example.org}, " +
+		"spec: {scope: Namespaced, names: {kind: Database}, versions: [{name: v1, served: true}]}, status: {conditions: [{type: Established, status: 'True'}]}}"
+	undiscovered := func(definition, objects string) responses {
+		return responses{"apis": "{groups: []}", "databases.example.org": definition, "databases": objects}
+	}
 	for name, tc := range map[string]struct {
 		responses responses
 		want      string
@@ -104,6 +113,12 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 		"OnALaterPage":      {responses{"databases": "{apiVersion: example.org/v1, kind: DatabaseList, metadata: {continue: '2'}, items: []}", "databases2": list(composed)}, denied},
 		"ForbiddenKind":     {responses{"databases": "403"}, ""},
 		"FailingKind":       {responses{"databases": "500"}, failed},
+		"UndiscoveredKind":  {undiscovered(crd, list(composed)), denied},
+		"StartingAPIServer": {undiscovered(crd, "404"), failed},
+		"UnreadableCRD":     {undiscovered("500", list()), "cannot read CRD databases.example.org"},
+		"DeletedCRD":        {undiscovered("404", "404"), ""},
+		"UnservedCRD":       {undiscovered(strings.Replace(crd, "true", "false", 1), "404"), ""},
+		"UnestablishedCRD":  {undiscovered(strings.Replace(crd, "True", "False", 1), "404"), ""},
 		"DeletedKind":       {responses{}, ""},
 		"RemovedVersion":    {responses{"databases.example.org": object("CustomResourceDefinition", "crd")}, failed},
 	} {

@@ -10,16 +10,21 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 )
 
 // Served is a result of API discovery.
 type Served struct {
-	// Kinds has the kinds that can be listed and deleted, sorted by group and resource.
+	// Kinds has the kinds that can be listed and deleted.
 	Kinds []Kind
 	// Failed has the API groups whose kinds are unknown or incomplete.
 	Failed sets.Set[string]
@@ -52,7 +57,7 @@ func Discover(ctx context.Context, api discovery.DiscoveryInterfaceWithContext) 
 			gvk := schema.FromAPIVersionAndKind(list.GroupVersion, r.Kind)
 			served.Kinds = append(served.Kinds, Kind{
 				GroupKind: gvk.GroupKind(), Resource: gvk.GroupVersion().WithResource(r.Name), namespaced: r.Namespaced,
-				composite: slices.Contains(r.Categories, "composite") || slices.Contains(r.Categories, "claim"),
+				composite: isComposite(r.Categories),
 			})
 		}
 	}
@@ -60,6 +65,52 @@ func Discover(ctx context.Context, api discovery.DiscoveryInterfaceWithContext) 
 		return cmp.Or(strings.Compare(a.Group, b.Group), strings.Compare(a.Resource.Resource, b.Resource.Resource))
 	})
 	return served, nil
+}
+
+func isComposite(categories []string) bool {
+	return slices.Contains(categories, "composite") || slices.Contains(categories, "claim")
+}
+
+// discover adds the kinds of the CRDs that discovery lacks. An API server that has just started
+// accepts requests before it publishes them, and reports no error.
+func (c *Checker) discover(ctx context.Context) (Served, error) {
+	served, err := Discover(ctx, c.Discovery)
+	if err != nil {
+		return Served{}, err
+	}
+	missing, err := CustomResources(ctx, c.Cache)
+	if err != nil {
+		return Served{}, err
+	}
+	for _, kind := range served.Kinds {
+		missing.Delete(kind.Resource.GroupResource())
+	}
+	for resource := range missing {
+		kind, isServed, err := c.readKind(ctx, resource)
+		if err != nil {
+			return Served{}, &ReadError{Subject: "CRD " + resource.String(), Err: err}
+		}
+		if isServed {
+			served.Kinds = append(served.Kinds, kind)
+		}
+	}
+	return served, nil
+}
+
+func (c *Checker) readKind(ctx context.Context, resource schema.GroupResource) (kind Kind, isServed bool, err error) {
+	stored, err := c.Live.Resource(crdResource).Get(ctx, resource.String(), metav1.GetOptions{})
+	if err != nil {
+		return Kind{}, false, client.IgnoreNotFound(err)
+	}
+	crd := &extv1.CustomResourceDefinition{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(stored.Object, crd); err != nil {
+		return Kind{}, false, err
+	}
+	kind = Kind{
+		GroupKind: schema.GroupKind{Group: resource.Group, Kind: crd.Spec.Names.Kind}, Resource: managedkind.OfCRD(crd),
+		namespaced: crd.Spec.Scope == extv1.NamespaceScoped, composite: isComposite(crd.Spec.Names.Categories),
+	}
+	return kind, kind.Resource.Version != "" && apihelpers.IsCRDConditionTrue(crd, extv1.Established), nil
 }
 
 // CustomResources returns the resources of all CRDs, from a cache of their metadata.

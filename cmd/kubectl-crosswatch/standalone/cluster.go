@@ -124,7 +124,7 @@ func startCache(ctx context.Context, running *sync.WaitGroup, cfg *rest.Config, 
 	if !informers.WaitForCacheSync(syncing) {
 		return nil, context.Cause(syncing)
 	}
-	// Only the check of a namespace reads CRDs, and only if discovery is incomplete.
+	// Only the check of a namespace or an MRD reads CRDs.
 	crd := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition"}}
 	return client.New(cfg, client.Options{Scheme: scheme, Cache: &client.CacheOptions{Reader: informers, DisableFor: []client.Object{crd}}})
 }
