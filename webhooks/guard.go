@@ -41,7 +41,8 @@ const consentTimeout = consent.Timeout + 2*time.Second
 const maxSearches = 8
 
 // guardWebhooks returns the webhooks for the protected resources, and for held objects of the custom
-// resources. A hold can make a managed resource of any kind count as data.
+// resources. A hold can make a managed resource of any kind count as data. The second webhook also
+// matches the XRs and claims that have no status.
 func guardWebhooks(e endpoint, operator string, protected, custom sets.Set[schema.GroupResource]) []admissionv1.ValidatingWebhook {
 	groups := consent.GroupsOf(protected)
 	for i := range groups {
@@ -52,7 +53,7 @@ func guardWebhooks(e endpoint, operator string, protected, custom sets.Set[schem
 		hasAnnotation(v1.AnnotationCompositionResourceName), consent.IsUnpackagedMRD, consent.IsOrphaning, strings.Join(groups, ", ")))
 	data.Rules = deleteRules(merge(protected.UnsortedList(), []schema.GroupResource{{Resource: "namespaces"}}))
 
-	held := guardWebhook(e, HeldDataWebhook, operator, fmt.Sprintf("%s && (%s || %s)",
+	held := guardWebhook(e, HeldDataWebhook, operator, fmt.Sprintf("%s || %s && (%s || %s)", consent.LacksStatus,
 		hasAnnotation(v1.AnnotationCompositionResourceName), hasAnnotation(v1.AnnotationHeld), hasAnnotation(v1.AnnotationPausedByHold)))
 	for _, group := range consent.GroupsOf(custom) {
 		held.Rules = append(held.Rules, deleteRule(group, "*"))

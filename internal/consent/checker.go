@@ -105,6 +105,13 @@ func (k *check) denial(ctx context.Context, obj *unstructured.Unstructured, poli
 	if denial := k.rules.Denial(obj, parent, policy); denial != "" && (hasXR || !hasCopiedAnnotation(obj)) {
 		return denial, nil
 	}
+	data, err := k.unreportedData(ctx, obj, policy)
+	if err != nil {
+		return "", err
+	}
+	if data.Count > 0 {
+		return protect.DataDenial(obj, data), nil
+	}
 	return k.contentsDenial(ctx, obj, policy)
 }
 

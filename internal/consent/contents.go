@@ -174,6 +174,9 @@ func (k *check) ignoreUnusable(ctx context.Context, kind Kind, err error) error 
 // countsAsData reports whether a listed object denies the deletion of its namespace or MRD. It does
 // not rely on the status of the object's XR, whose shard may be down.
 func (k *check) countsAsData(ctx context.Context, kind Kind, obj *unstructured.Unstructured) (bool, error) {
+	if data, err := k.unreportedData(ctx, obj, ""); data.Count > 0 || err != nil {
+		return data.Count > 0, err
+	}
 	_, scope, err := k.controllerClient(ctx, obj)
 	// Only a cluster-scoped XR can have another tenant than its resource, so most XRs need not be read.
 	if err != nil || scope == v1.ScopeNamespaced && !k.hasData(nil, obj) {

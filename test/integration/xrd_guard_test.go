@@ -331,6 +331,29 @@ type warningText struct{ strings.Builder }
 
 func (w *warningText) HandleWarningHeader(_ int, _, text string) { w.WriteString(text) }
 
+func TestDataIsProtectedWhileTheStatusIsRejected(t *testing.T) {
+	t.Parallel()
+	for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeLegacyCluster} {
+		t.Run(string(scope), func(t *testing.T) {
+			a := newGuardedAPI(t, scope)
+			a.editSchema(`"status":{`, `"status":{"required":["reading"],`)
+			a.install()
+			a.ProtectNamespace(a.Namespace)
+			a.instance.Object["spec"] = a.ParseYAML(`{databases: [orders]}`)
+			a.Eventually("the kind to be served", framework.Succeeds(func() error { return a.Client.Create(t.Context(), a.instance) }))
+			t.Cleanup(func() { a.Delete(a.instance) })
+			a.WaitUID(a.resource)
+
+			if denial := a.ExpectDeletionDenied(a.instance); !strings.Contains(denial, "ConfigMap/"+a.resource.GetName()) {
+				t.Errorf("the denial %q does not name the resource", denial)
+			}
+			if status := a.Field(a.instance, "status"); status != nil {
+				t.Errorf("the API server accepted the status %v", status)
+			}
+		})
+	}
+}
+
 func TestRejectedStatusIsReportedWithTheDeletionThatItBlocks(t *testing.T) {
 	a := newGuardedAPI(t, v1.ScopeLegacyCluster)
 	a.editSchema(`"status":{`, `"status":{"required":["endpoint"],`, `"reading"`, `"endpoint":{"type":"string"},"reading"`)

@@ -41,10 +41,34 @@ func IsCascading(obj metav1.Object) bool {
 // DeniedData returns the data because of which admission denies the deletion of an XR or claim. It is
 // zero for any other object, and if the deletion is allowed. The policy may be empty.
 func DeniedData(obj *unstructured.Unstructured, policy metav1.DeletionPropagation) xr.ProtectedData {
-	if IsConfirmed(obj) || IsCascading(obj) || orphansResources(obj, policy) {
+	if NeedsNoConfirmation(obj, policy) {
 		return xr.ProtectedData{}
 	}
 	return xr.New(obj, false).Records().ProtectedData
+}
+
+// NeedsNoConfirmation reports whether the deletion of an XR or claim is allowed, whatever its data.
+func NeedsNoConfirmation(obj *unstructured.Unstructured, policy metav1.DeletionPropagation) bool {
+	return IsConfirmed(obj) || IsCascading(obj) || orphansResources(obj, policy)
+}
+
+// DataBelow returns the protected data that an XR or claim reports. An XR has no status while its
+// pipeline omits a required status field. Each referenced resource that may be or compose protected
+// data then counts, unless it is exempt.
+func (r *Rules) DataBelow(obj *unstructured.Unstructured) xr.ProtectedData {
+	if obj.Object["status"] != nil {
+		return xr.New(obj, false).Records().ProtectedData
+	}
+	var names []string
+	for _, ref := range xr.Of(obj).ResourceRefs() {
+		resource := &unstructured.Unstructured{Object: map[string]any{"apiVersion": ref.APIVersion, "kind": ref.Kind}}
+		kind := resource.GroupVersionKind().GroupKind()
+		mayHaveData := strings.Contains(kind.Group, ".") || r.ProtectsKind(kind)
+		if mayHaveData && r.Classify(Subject{Object: resource, XR: obj}) != Exempt {
+			names = append(names, ref.Kind+"/"+ref.Name)
+		}
+	}
+	return xr.ProtectedData{Count: len(names), Resources: names[:min(len(names), maxNamedResources)]}
 }
 
 // orphansResources is false for a claim, which deletes its XR with every propagation policy.
@@ -63,7 +87,7 @@ func (r *Rules) DataOf(parent *unstructured.Unstructured, resources []*unstructu
 		if seen.Insert(obj.GetUID()); obj.GetDeletionTimestamp() != nil || !metav1.IsControlledBy(obj, parent) {
 			continue
 		}
-		if nested := xr.New(obj, false).Records().ProtectedData; nested.Count > 0 {
+		if nested := r.DataBelow(obj); nested.Count > 0 {
 			data.Count, data.Resources = data.Count+min(nested.Count, maxCount), append(data.Resources, nested.Resources...)
 		} else if r.losesData(subject, obj) {
 			data.Count, data.Resources = data.Count+1, append(data.Resources, xr.IDOf(obj).String())
@@ -119,8 +143,7 @@ func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.Del
 	}
 	kind := obj.GetKind()
 	if data := DeniedData(obj, policy); data.Count > 0 {
-		return fmt.Sprintf("deleting %s %q would remove resources that may contain data: %s. To keep the data, run '%s --all-resources'. %s",
-			kind, obj.GetName(), data, orphanCommand(obj), HowToConfirm(kind))
+		return DataDenial(obj, data)
 	}
 	loss := r.lossOf(newParent(parent), obj, policy)
 	switch {
@@ -132,6 +155,12 @@ func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.Del
 	}
 	return fmt.Sprintf("%s %q of %s %q %s. To keep the data, let the pipeline omit the %s, and then run '%s'. %s",
 		kind, obj.GetName(), parent.GetKind(), parent.GetName(), loss, kind, orphanCommand(parent), HowToConfirm(kind))
+}
+
+// DataDenial returns the message that denies the deletion of an XR or claim with the data.
+func DataDenial(obj *unstructured.Unstructured, data xr.ProtectedData) string {
+	return fmt.Sprintf("deleting %s %q would remove resources that may contain data: %s. To keep the data, run '%s --all-resources'. %s",
+		obj.GetKind(), obj.GetName(), data, orphanCommand(obj), HowToConfirm(obj.GetKind()))
 }
 
 // lossOf says why the direct deletion of a composed resource needs a confirmation, or returns "".
