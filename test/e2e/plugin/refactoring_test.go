@@ -418,6 +418,7 @@ func TestRehearsalReportsEveryRefusalEvenOfAFailingXR(t *testing.T) {
 	env.Edit(buckets("south", ""), "")
 	env.WaitSyncError(env.XR, "cannot change")
 
-	newPluginRunner(t, env.Cluster.Plane, env.Namespace).expect("rehearse -o json --crossplane-namespace "+installation.Namespace, cli.ExitFailure,
+	r := pluginRunner{t: t, flags: []string{"--kubeconfig=" + env.Cluster.Plane.Kubeconfig(), "--cache-dir=" + t.TempDir()}}
+	r.expect("rehearse -o json --crossplane-namespace "+installation.Namespace, cli.ExitFailure,
 		`"message": "resource \"a\": cannot change the region`, `\nresource \"b\": cannot change the ProviderConfig`)
 }
