@@ -80,12 +80,13 @@ func (j *job) assessError(err error, run func(revision string) preview.Effect) r
 	return rollout.Fails
 }
 
-// isTransient reports whether a function or the API server was unavailable or busy.
+// isTransient reports whether a function or the API server was unavailable or busy, or a watch was behind.
 func isTransient(err error) bool {
 	if call, ok := errors.AsType[*function.CallError](err); ok {
 		return call.Throttled || call.Code == codes.Unavailable
 	}
-	return errors.As(err, new(*url.Error)) || apierror.IsOutcomeUnknown(err) || apierrors.IsConflict(err) || apierrors.IsTooManyRequests(err)
+	return errors.Is(err, apierror.ErrBehind) ||
+		errors.As(err, new(*url.Error)) || apierror.IsOutcomeUnknown(err) || apierrors.IsConflict(err) || apierrors.IsTooManyRequests(err)
 }
 
 func without(deletions, others []rollout.Deletion) []rollout.Deletion {

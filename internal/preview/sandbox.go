@@ -107,7 +107,11 @@ func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeli
 	if err != nil {
 		return nil, err
 	}
-	if err := b.walk.takeover.checkWatch(informer, cmp.Or(confinedTo, r.Reference.Namespace)); err != nil {
+	namespace := cmp.Or(confinedTo, r.Reference.Namespace)
+	if err := b.walk.takeover.checkWatch(informer, namespace); err != nil {
+		return nil, err
+	}
+	if err := b.walk.barrier.await(ctx, informer, namespace, r.Reference); err != nil {
 		return nil, err
 	}
 	objects := reader{informer, b.walk.overlay, b.walk.secrets}
@@ -161,7 +165,7 @@ func (b *Sandbox) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 // TrackedObjects implements cluster.Host. A preview has no earlier writes to look for.
 func (*Sandbox) TrackedObjects() []dependency.ResolvedReference { return nil }
 
-// ValidateCaches implements cluster.Host. A stale cache cannot do harm in a preview.
+// ValidateCaches implements cluster.Host. A preview stores nothing that it reads from an invalid cache.
 func (*Sandbox) ValidateCaches(context.Context, bool) error { return nil }
 
 // collectGarbage records the objects that the garbage collector would delete with the XR or claim.

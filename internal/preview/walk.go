@@ -67,6 +67,8 @@ type walk struct {
 	twins []deletion.Twin
 	// revisions holds the revisions that XRs must use.
 	revisions map[objectKey]string
+	// barrier is nil unless the walk is part of a Trial.
+	barrier *barrier
 }
 
 // preview predicts the next reconcile of the tree's members and of the XRs that they would change.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -16,9 +17,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/releasetest"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -48,6 +51,25 @@ func TestRolloutAtAManualStepNeitherHoldsNorHaltsForRemovedAccess(t *testing.T) 
 			env.ExpectLost("db-0-"+suffix, "db-1-"+suffix)
 		}
 		env.Approve(target, 2)
+		env.ExpectUpdated(2, v1alpha1.ReasonRolloutComplete)
+	})
+}
+
+func TestRolloutDoesNotHaltForAStaleRequiredObject(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		env := releasetest.New(t, buckettest.CacheKind)
+		config := env.CreateEnvironment("old: set")
+		env.DefineTemplate("main", releasetest.VersionLine("a"), releasetest.LineIf(`environment "old"`, releasetest.DataLine))
+		env.Start("data")
+		env.Govern(rollouttest.OneCanary)
+
+		proxy, watches := env.Cluster.Operator.Proxy, scenario.WatchesOf(config.GroupVersionKind())
+		proxy.Freeze(watches)
+		reconnect := func() { proxy.Cut(faults.Abruptly, watches) }
+		defer reconnect()
+		defer time.AfterFunc(5*time.Second, reconnect).Stop()
+		env.MergePatch(config, `{"data": {"new": "set"}}`)
+		env.Release(releasetest.VersionLine("b"), releasetest.LineIf(`environment "new"`, releasetest.DataLine))
 		env.ExpectUpdated(2, v1alpha1.ReasonRolloutComplete)
 	})
 }
