@@ -336,7 +336,7 @@ func TestDataIsProtectedWhileTheStatusIsRejected(t *testing.T) {
 	for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeLegacyCluster} {
 		t.Run(string(scope), func(t *testing.T) {
 			a := newGuardedAPI(t, scope)
-			a.editSchema(`"status":{`, `"status":{"required":["reading"],`)
+			a.editSchema(`"status":{`, `"status":{"required":["endpoint"],`, `"reading"`, `"endpoint":{"type":"string"},"reading"`)
 			a.install()
 			a.ProtectNamespace(a.Namespace)
 			a.instance.Object["spec"] = a.ParseYAML(`{databases: [orders]}`)
