@@ -225,7 +225,11 @@ func (r *recipe) offboard() {
 	r.Must(err)
 	r.Start(movetest.Bucket("db", "invoices") + movetest.Logins("db", "invoices") + namedPassword() + "\n---\n" + string(manifest))
 	r.WaitReady(alice)
-	names := strings.NewReplacer("schema/alice", "bucket."+buckettest.BucketKind.Group+"/"+r.Bucket.GetName(), "role.postgresql.sql.m.crossplane.io", "login."+buckettest.LoginKind.Group)
+	names := strings.NewReplacer(
+		"schema.postgresql.sql.m.crossplane.io/alice", "bucket."+buckettest.BucketKind.Group+"/"+r.Bucket.GetName(),
+		"role.postgresql.sql.m.crossplane.io", "login."+buckettest.LoginKind.Group,
+		`{"login":false}`, `"none"`, // The settings of a Login are strings.
+	)
 	for i, block := range r.blocks {
 		// The quotes keep shell from replacing the provider's domain.
 		r.blocks[i] = strings.ReplaceAll(names.Replace(block), "example.org", "example.'org'")
