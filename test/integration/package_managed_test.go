@@ -39,6 +39,10 @@ func TestActiveMRDMaintainsItsCRD(t *testing.T) {
 	want := pkgtest.DetailedCRD(env)
 	mrd := activeMRD(env, want)
 	mrd.Labels = map[string]string{"team": "a"}
+	// Kubernetes 1.30 lacks selectable fields, and drops them.
+	accepted := want.DeepCopy()
+	env.Must(env.Client.Create(t.Context(), accepted, client.DryRunAll))
+	want.Spec.Versions[0].SelectableFields = accepted.Spec.Versions[0].SelectableFields
 	env.Create(mrd)
 	pkgtest.WaitMRDEstablished(env, mrd.Name)
 	slices.Reverse(want.Spec.Versions)
