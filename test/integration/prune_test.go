@@ -164,7 +164,7 @@ func TestDenialNamesOnlyTheDataThatADeletionDestroys(t *testing.T) {
 	env := newPruneEnv(t)
 	env.CreateXR(framework.TeamKind, "team", map[string]any{"resources": map[string]any{
 		"child": env.nested(framework.AppKind, "child", env.bucket("db", nil)), "cache": env.provider.Manifest(buckettest.CacheKind, "cache", "cache", nil),
-		"logs": env.bucket("logs", env.ParseYAML("managementPolicies: [Observe, Create]")),
+		"logs": env.bucket("logs", env.ParseYAML("managementPolicies: [Observe]")),
 	}})
 	env.provider.Write("db", "rows")
 	// A reference to another XR's resource must reveal nothing.
