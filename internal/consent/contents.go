@@ -21,6 +21,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // PageSize is the limit of the lists with which a Checker searches for data. Without a limit, the API
@@ -160,7 +161,7 @@ func (k *check) searchKind(ctx context.Context, kind Kind, namespace string) ([]
 // ignoreUnusable returns the error of a list, unless it shows that the kind has no composed objects.
 func (k *check) ignoreUnusable(ctx context.Context, kind Kind, err error) error {
 	if apierrors.IsForbidden(err) { // The operator cannot compose a kind that it may not list.
-		return nil
+		return k.checkDefinition(ctx, kind)
 	}
 	if apierrors.IsNotFound(err) { // The CRD may have lost only this version.
 		_, crdErr := k.Live.Resource(crdResource).Get(ctx, kind.Resource.GroupResource().String(), metav1.GetOptions{})
@@ -169,6 +170,25 @@ func (k *check) ignoreUnusable(ctx context.Context, kind Kind, err error) error 
 		}
 	}
 	return err
+}
+
+// checkDefinition returns an error if the XRD of a forbidden kind is being deleted. Its XRs and claims
+// remain, but a foreground deletion removes the operator's role until the RBAC manager restores it.
+func (k *check) checkDefinition(ctx context.Context, kind Kind) error {
+	var xrds v1.CompositeResourceDefinitionList
+	if err := k.Cache.List(ctx, &xrds, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("cannot list XRDs: %w", err)
+	}
+	isKind := func(defined xcrd.Kind) bool {
+		return defined.Resource().GroupResource() == kind.Resource.GroupResource()
+	}
+	for i := range xrds.Items {
+		xrd := &xrds.Items[i]
+		if xrd.DeletionTimestamp != nil && slices.ContainsFunc(xcrd.KindsOf(xrd), isKind) {
+			return fmt.Errorf("the list is forbidden while XRD %q is being deleted", xrd.Name)
+		}
+	}
+	return nil
 }
 
 // countsAsData reports whether a listed object denies the deletion of its namespace or MRD. It does

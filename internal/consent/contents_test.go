@@ -16,11 +16,13 @@ import (
 	"testing"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
 
@@ -48,7 +50,7 @@ func (r responses) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 }
 
-func newChecker(t *testing.T, r responses) *Checker {
+func newChecker(t *testing.T, r responses, cached ...client.Object) *Checker {
 	t.Helper()
 	r["api"] = "{versions: []}"
 	r["apis"] = cmp.Or(r["apis"], "{groups: [{name: example.org, versions: [{groupVersion: example.org/v1, version: v1}]}]}")
@@ -67,7 +69,7 @@ func newChecker(t *testing.T, r responses) *Checker {
 	xrd.Status.Controllers.CompositeResourceType.Kind = "App"
 	crd := &extv1.CustomResourceDefinition{}
 	crd.Name = "databases.example.org"
-	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(xrd, crd).Build()
+	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(xrd, crd).WithObjects(cached...).Build()
 	cfg := &rest.Config{Host: server.URL, QPS: -1}
 	return &Checker{Cache: cache, Policies: cache, Live: dynamic.NewForConfigOrDie(cfg), Discovery: discovery.NewDiscoveryClientForConfigOrDie(cfg)}
 }
@@ -134,5 +136,20 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
 		})
+	}
+}
+
+func TestForbiddenClaimsOfADeletingXRDFailTheCheck(t *testing.T) {
+	xrd := &v1.CompositeResourceDefinition{ObjectMeta: metav1.ObjectMeta{
+		Name: "xdatabases.example.org", DeletionTimestamp: new(metav1.Now()), Finalizers: []string{metav1.FinalizerDeleteDependents},
+	}}
+	xrd.Spec.Group = "example.org"
+	xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "Database", Plural: "databases"}
+	namespace := &unstructured.Unstructured{}
+	namespace.SetGroupVersionKind(namespaceKind.WithVersion("v1"))
+	namespace.SetName("team")
+	_, err := newChecker(t, responses{"databases": "403"}, xrd).Denial(t.Context(), namespace, "")
+	if want := "cannot read kind Database.example.org"; !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("got error %v, want %q", err, want)
 	}
 }
