@@ -14,7 +14,6 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -23,6 +22,8 @@ import (
 
 // No garbage collector runs, so the check is the first to make the API server start each kind's storage.
 func TestNamespaceIsCheckedInTimeAmongHundredsOfProtectedKinds(t *testing.T) {
+	// A parallel test starts after the serial ones, which these CRDs would slow down.
+	t.Parallel()
 	const kinds = 400
 	env := framework.New(t)
 	fields := make([]string, 50)
@@ -37,7 +38,6 @@ func TestNamespaceIsCheckedInTimeAmongHundredsOfProtectedKinds(t *testing.T) {
 	role.Rules = []rbacv1.PolicyRule{{APIGroups: groups, Resources: []string{"*"}, Verbs: []string{"list"}}}
 	create(t, role)
 	runKubectl(t, fmt.Sprintf("create clusterrolebinding %s --clusterrole=%[1]s --user=%s", role.Name, framework.OperatorUser))
-	// The CRDs stay, because finalizing them would slow down the later tests.
 	env.Concurrently(kinds, func(i int) error {
 		return env.Client.Create(t.Context(), &unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition,
   metadata: {name: k%[1]ddatabases.%[2]s}, spec: {group: %[2]s, scope: Namespaced, names: {kind: K%[1]dDatabase, plural: k%[1]ddatabases},
@@ -56,14 +56,14 @@ func TestNamespaceIsCheckedInTimeAmongHundredsOfProtectedKinds(t *testing.T) {
 	})
 
 	started := time.Now()
-	env.Must(env.Client.Delete(t.Context(), env.NamespaceObject(), client.DryRunAll))
-	t.Log("The first check took", time.Since(started))
+	env.WaitDeletionAllowed(env.NamespaceObject())
+	t.Logf("figure first_namespace_check=%.1f s", time.Since(started).Seconds())
 
 	db := env.Object(schema.GroupVersionKind{Group: groups[9], Version: "v1", Kind: "K99Database"}, "db")
 	db.SetAnnotations(map[string]string{v1.AnnotationCompositionResourceName: "db"})
 	db.Object["spec"] = env.ParseYAML("{forProvider: {}}")
 	env.Create(db)
-	if err := env.Client.Delete(t.Context(), env.NamespaceObject()); !strings.Contains(fmt.Sprint(err), "K99Database/db") {
-		t.Errorf("got %v, want a denial that names the database", err)
+	if denial := env.ExpectDeletionDenied(env.NamespaceObject()); !strings.Contains(denial, "K99Database/db") {
+		t.Errorf("the denial %q does not name the database", denial)
 	}
 }
