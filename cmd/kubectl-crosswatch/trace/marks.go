@@ -59,7 +59,7 @@ func (n *node) denial() string {
 	if data.Count == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Deleting %s would destroy %s, and is denied without the annotation %s=true.", n.reference(), data, v1alpha1.AnnotationAllowDeletion)
+	return fmt.Sprintf("Deleting %s would remove %s, which may contain data, and is denied without the annotation %s=true.", n.reference(), data, v1alpha1.AnnotationAllowDeletion)
 }
 
 func heldIn(holds []xr.Hold, id xr.ObjectID) *held {

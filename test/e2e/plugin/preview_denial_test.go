@@ -49,7 +49,7 @@ func TestDiffPredictsTheDenialsOfAdmission(t *testing.T) {
 
 	r := newPluginRunner(t, env.Cluster.Plane, env.Namespace)
 	r.expect("diff --delete vaultclaim/keys -o markdown", cli.ExitInvalid, "proposed; would be denied", "prune --orphan", "1 destroyed")
-	r.expect("trace vaultclaim/keys", cli.ExitOK, "would destroy Gadget/"+gadget.GetName())
+	r.expect("trace vaultclaim/keys", cli.ExitOK, "would remove Gadget/"+gadget.GetName())
 
 	env.ConfirmDeletion(gadget)
 	env.expectDenial(gadget, false)
