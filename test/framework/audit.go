@@ -14,7 +14,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 
-	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
@@ -50,7 +49,7 @@ const OperatorUser = "system:serviceaccount:" + installation.Namespace + ":" + i
 // its credentials. It excludes the lists with which admission searches for data, because they cover the
 // kinds of all tests, including those that the operator may not list.
 func IsOperatorRequest(entry *auditv1.Event) bool {
-	isSearch := entry.Verb == "list" && strings.HasSuffix(entry.RequestURI, fmt.Sprintf("?limit=%d", consent.PageSize))
+	isSearch := entry.Verb == "list" && strings.HasSuffix(entry.RequestURI, "?limit=64") // consent.PageSize
 	return !isSearch && entry.User.Username == OperatorUser && strings.HasPrefix(entry.UserAgent, "crosswatch")
 }
 

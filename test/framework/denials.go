@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
 // NamespaceObject returns the test's namespace with only its name.
@@ -31,7 +30,7 @@ func IsUnchecked(err error) bool {
 	failed := func(webhook string) bool {
 		return strings.Contains(fmt.Sprint(err), fmt.Sprintf("failed calling webhook %q", webhook))
 	}
-	return apierrors.IsServiceUnavailable(err) || failed(webhooks.ProtectedDataWebhook) || failed(webhooks.HeldDataWebhook)
+	return apierrors.IsServiceUnavailable(err) || failed("protected-data.crosswatch.io") || failed("held-data.crosswatch.io")
 }
 
 // WaitDeletionDenied waits until a dry run of the deletion needs a confirmation, and returns the message.

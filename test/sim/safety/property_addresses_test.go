@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -64,7 +65,7 @@ func (s *slot) desired() scenario.Resource {
 	settings := a.settings()
 	if s.isLogin() {
 		settings[bucket.SettingBucket] = s.level.bucket.key()
-		settings[bucket.SettingOwner] = fmt.Sprint(s.isOwner())
+		settings[bucket.SettingOwner] = strconv.FormatBool(s.isOwner())
 	}
 	r.Spec = map[string]any{"forProvider": settings}
 	if a.providerConfig != "" {
