@@ -67,16 +67,16 @@ func (c *testCluster) startOperator(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return c.runOperator(ctx)
+}
+
+// runOperator runs the shared operator behind the proxy.
+func (c *testCluster) runOperator(ctx context.Context) (err error) {
+	// A manager that is stopped before it starts does not close its listener, so no port is reused.
 	c.probes, err = controlplane.FreeAddress(ctx)
 	if err != nil {
 		return err
 	}
-	c.runOperator()
-	return nil
-}
-
-// runOperator runs the shared operator behind the proxy.
-func (c *testCluster) runOperator() {
 	o := framework.OperatorOptions()
 	framework.NoGracePeriod(&o, nil)
 	framework.ExactCounts(&o, nil)
@@ -93,6 +93,7 @@ func (c *testCluster) runOperator() {
 		c.exitErr = fmt.Errorf(format, args...)
 		fmt.Fprintln(os.Stderr, c.exitErr) // explains the test failures that follow
 	})
+	return nil
 }
 
 // stop shuts everything down and reports errors and leaked goroutines.

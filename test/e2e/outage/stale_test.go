@@ -146,7 +146,7 @@ type replicaEnv struct {
 func newReplicaEnv(t *testing.T, kind string) *replicaEnv {
 	t.Helper()
 	cluster.operator.Stop()
-	t.Cleanup(cluster.runOperator)
+	t.Cleanup(func() { framework.Must(t, cluster.runOperator(framework.CleanupContext(t))) })
 	return &replicaEnv{testEnv: newEnv(t, kind, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		if empty, _ := req.GetInput().AsMap()["empty"].(bool); empty {
 			return respond.To(req), nil
