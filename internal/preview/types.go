@@ -19,6 +19,11 @@ type Request struct {
 	// Apply lists manifests, which are merged into the stored objects as by kubectl apply.
 	Apply  []*unstructured.Unstructured
 	Delete []queryv1alpha1.ObjectReference
+	// Base lists the manifests from before the change. An object or a field that is only there counts
+	// as deleted.
+	Base []*unstructured.Unstructured
+	// HasBase distinguishes an empty Base from an unknown one.
+	HasBase bool
 	// DefaultNamespace applies to objects of namespaced kinds that have no namespace.
 	DefaultNamespace string
 
@@ -41,6 +46,20 @@ type Result struct {
 	XRs []XRDiff
 	// Warnings concern the proposal as a whole.
 	Warnings []string
+	// Invalid lists the manifests that would be rejected. The rest is previewed without them.
+	Invalid []Problem
+	// Incomplete lists the inputs that could not be previewed, missing permissions and failed reads.
+	Incomplete []Problem
+	// AdmissionSkipped is true if a write was checked locally instead of by a dry run.
+	AdmissionSkipped bool
+}
+
+// A Problem explains why an input is invalid or could not be previewed.
+type Problem struct {
+	// Object is zero if the problem concerns no single object.
+	Object queryv1alpha1.ObjectReference
+	// Message does not repeat the object's name.
+	Message string
 }
 
 // Progress receives the number of XRs that have passed a stage. The action describes the stage, as
@@ -68,8 +87,12 @@ type XRDiff struct {
 	Protected []ProtectedResource
 	// Warnings include those that functions returned.
 	Warnings []string
-	// Error is why the reconcile would fail, or could not be predicted. Changes still apply.
+	// Error is why the reconcile would fail. Changes still apply.
 	Error string
+	// FailedBefore is true if the XR has an Error, and also fails without the proposal.
+	FailedBefore bool
+	// Incomplete is why the reconcile could not be predicted, such as an unreachable function.
+	Incomplete string
 	// Invalid is true if Error reports a composed resource that fails validation.
 	Invalid bool
 	// WaitingForFunction is true if Error only reports that a function is not running yet. A preview
@@ -100,6 +123,10 @@ type ResourceChange struct {
 	queryv1alpha1.ObjectReference
 	// ResourceName is the object's name in the desired state, if it has one.
 	ResourceName string
+	// ExternalName is the external name of a managed resource, if it has one.
+	ExternalName string
+	// Abandons is set if the change leaves an external resource behind. It says what changes.
+	Abandons string
 	// Before is nil for an added object, and After for a removed one. Both omit server-set metadata
 	// and an unchanged status. Secret values are redacted, but differ if they would change.
 	Before map[string]any
