@@ -7,7 +7,7 @@ const (
 	rolloutStatus = "kubectl crosswatch rollout status logs"
 
 	// Exit codes of diff(1), of kubectl, of the plugin's diff, and of its rollout status.
-	exitDiffers, exitDenied, exitWouldBeDenied, exitChanges, exitHalted, exitWaiting = 1, 1, 2, 3, 3, 4
+	exitDiffers, exitDenied, exitDestructive, exitHalted, exitWaiting = 1, 1, 2, 3, 4
 
 	readyPath       = `{.status.conditions[?(@.type=="Ready")].status}`
 	healthyPath     = `{.status.conditions[?(@.type=="Healthy")].status}`
@@ -98,7 +98,7 @@ func (d *demo) rename() action {
 	return sequence(
 		d.note("A new resource name normally means a new object. One annotation moves the old one instead."),
 		d.shell("diff composition.yaml updates/rename.yaml", exitDiffers),
-		d.shell("kubectl crosswatch diff -f updates/rename.yaml 2>&1 | grep Summary", exitChanges, " 0 removed, 0 added"),
+		d.shell("kubectl crosswatch diff -f updates/rename.yaml 2>&1 | grep -e Verdict -e Summary", 0, "Verdict: changes", " 0 removed, 0 added"),
 		d.note("The preview removes nothing, and the UID is the same before and after."),
 		d.shell(showUID, 0),
 		d.shell("kubectl apply -f updates/rename.yaml", 0),
@@ -151,6 +151,6 @@ func (d *demo) prunedXR() action {
 		d.expect("logstores", xrPath+"{.metadata.deletionTimestamp}", counts{healthyXR: allXRs}),
 		d.shell("cat buckets/prod-01/"+dataFile, 0, data("prod-01")),
 		d.note("A Provider is protected too, and a preview finds such a mistake before it is merged."),
-		d.shell("kubectl crosswatch diff --delete provider/provider-storage --compact 2>&1 | grep -e ---", exitWouldBeDenied, "would be denied"),
+		d.shell("kubectl crosswatch diff --delete provider/provider-storage 2>&1 | grep -e ---", exitDestructive, "would be denied"),
 	)
 }

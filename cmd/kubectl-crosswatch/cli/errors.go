@@ -9,18 +9,24 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Exit codes. Up to 3, they are the same as those of crossplane-diff.
+// Exit codes.
 const (
 	// ExitOK means that the command succeeded and found nothing to report.
 	ExitOK = 0
 	// ExitFailure means that the command failed.
 	ExitFailure = 1
-	// ExitInvalid means that an object is invalid against its schema, or that admission would deny a change.
+	// ExitInvalid means that an object is invalid.
 	ExitInvalid = 2
 	// ExitDifferences means that the command succeeded and found differences.
 	ExitDifferences = 3
-	// ExitCannotPreview means that a change needs a function or kind that is yet to be installed.
-	ExitCannotPreview = 4
+)
+
+// Exit codes of diff, besides ExitOK and ExitFailure.
+const (
+	// ExitDestructive means that a change would delete or abandon something.
+	ExitDestructive = 2
+	// ExitIncomplete means that a part of a change could not be previewed.
+	ExitIncomplete = 3
 )
 
 // ExitError sets the plugin's exit code. Any other error results in ExitFailure.

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,51 +22,38 @@ import (
 const description = `Run the pipelines that a change would affect, and show the resources that they would delete, create
 and modify. Nothing is stored, but your functions are called.
 
-The command sends reads and dry runs with your permissions, and reaches the functions through port
-forwarding. On a Crossplane cluster, it shows what Crossplane would do, and needs nothing installed.
+The command needs no permission to change objects, and reaches the functions through port forwarding.
+On a Crossplane cluster, it shows what Crossplane would do, and needs nothing installed.
 
-Exit codes: 0 no differences, 1 failure, 2 an object is invalid or a deletion would be denied,
-3 differences, 4 the change cannot be previewed until its new Functions or kinds are installed.`
+The first line names each verdict that applies. The exit code is that of the first:
+  1  fails        A manifest is invalid, an XR that works now would fail, or the command failed.
+  2  destructive  Something is destroyed, abandoned, held or denied, or loses a value or variable.
+  3  incomplete   Some input could not be previewed.
+  0  changes, or no changes`
 
 type command struct {
 	Printer
 
-	files, deletions []string
-	request          preview.Request
-	recursive        bool
-	engineNamespace  string
+	files, base, deletions []string
+	request                preview.Request
+	engineNamespace        string
 }
 
-// NewCommand returns the diff command, with the subcommands xr and comp of crossplane-diff.
+// NewCommand returns the diff command.
 func NewCommand(o *cli.Options) *cobra.Command {
-	cmd := newCommand(o, "diff (-f FILE | --delete TYPE/NAME)...", "Preview the effects of applying or deleting objects")
-	cmd.Example = `  kubectl crosswatch diff -f settings.yaml --compact
-  kubectl crosswatch diff --delete inferencecluster/west
-  kustomize build platform | kubectl crosswatch diff -f - -o json`
-	cmd.Args = func(cmd *cobra.Command, args []string) error {
-		if len(args) > 0 {
-			return cli.UsageError(cmd, fmt.Errorf("unexpected argument %q: use -f FILE or --delete TYPE/NAME", args[0]))
-		}
-		return nil
-	}
-	cmd.AddCommand(
-		newCommand(o, "xr FILE...", "Preview changed XRs and claims"),
-		newCommand(o, "comp FILE...", "Preview changed Compositions; -n limits the output to one namespace"),
-	)
-	return cmd
-}
-
-func newCommand(o *cli.Options, use, short string) *cobra.Command {
 	c := &command{Printer: Printer{Options: o}}
 	cmd := &cobra.Command{
-		Use:   use,
-		Short: short,
+		Use:   "diff (-f PATH [--base PATH] | --delete TYPE/NAME)...",
+		Short: "Preview the effects of applying or deleting objects",
 		Long:  description,
+		Example: `  kubectl crosswatch diff -f platform --base ../main/platform
+  helm template platform ./chart | kubectl crosswatch diff -f - --base before.yaml -o markdown
+  kubectl crosswatch diff --delete inferencecluster/west`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := c.complete(cmd, args); err != nil {
-				return err
+			if err := c.validate(args); err != nil {
+				return cli.UsageError(cmd, err)
 			}
-			return c.Run(cmd.Context(), c.diff)
+			return c.run(cmd.Context(), c.diff)
 		},
 	}
 	o.AddClusterFlags(cmd)
@@ -78,57 +64,76 @@ func newCommand(o *cli.Options, use, short string) *cobra.Command {
 func (c *command) addFlags(cmd *cobra.Command) {
 	c.AddFlags(cmd, 5*time.Minute)
 	flags := cmd.Flags()
-	flags.StringSliceVarP(&c.files, "filename", "f", nil, "File or directory with objects to apply, or - for standard input. Repeatable.")
-	flags.BoolVarP(&c.recursive, "recursive", "R", false, "Read the subdirectories of directories too.")
+	flags.StringSliceVarP(&c.files, "filename", "f", nil, "Manifests to apply: a file, a directory with its subdirectories, a kustomization, or - for standard input. Repeatable.")
+	flags.StringSliceVar(&c.base, "base", nil, "Manifests from before the change, as for -f. Objects and fields that are only there count as removed. Repeatable.")
 	flags.StringSliceVar(&c.deletions, "delete", nil, "Object to delete, as TYPE/NAME. Repeatable.")
-	flags.BoolVar(&c.minimizeComposition, "minimize-composition", false, "Show only the name of a changed Composition.")
-	flags.StringSliceVar(&c.filter.resources, "resource", nil, "Show only this XR, as [NAMESPACE/]NAME, and its nested XRs. Repeatable.")
 	flags.BoolVar(&c.request.IncludeManual, "include-manual", false, "Preview a Composition for XRs with the Manual update policy too.")
 	flags.IntVar(&c.request.MaxNestedDepth, "max-nested-depth", preview.DefaultMaxNestedDepth, "Maximum number of levels of nested XRs to follow.")
 	flags.StringVar(&c.engineNamespace, "crossplane-namespace", "", "Namespace of Crossplane's or Crosswatch's Deployment. By default, all namespaces are searched.")
 	utilruntime.Must(cmd.MarkFlagFilename("filename", "yaml", "yml", "json"))
+	utilruntime.Must(cmd.MarkFlagFilename("base", "yaml", "yml", "json"))
 	utilruntime.Must(cmd.RegisterFlagCompletionFunc("delete", func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
 		return c.CompleteTarget(cmd, nil, prefix)
 	}))
 }
 
-// complete builds the request from the flags and arguments.
-func (c *command) complete(cmd *cobra.Command, args []string) (err error) {
-	files := slices.Concat(c.files, args)
-	if len(files)+len(c.deletions) == 0 {
-		return cli.UsageError(cmd, errors.New("specify a change with -f FILE or --delete TYPE/NAME"))
+func (c *command) validate(args []string) error {
+	switch {
+	case len(args) > 0:
+		return fmt.Errorf("unexpected argument %q: use -f PATH or --delete TYPE/NAME", args[0])
+	case len(c.base) > 0 && len(c.files) == 0:
+		return errors.New("--base needs -f with the manifests from after the change")
+	case len(c.files)+len(c.deletions) == 0:
+		return errors.New("specify a change with -f PATH or --delete TYPE/NAME")
+	case slices.Contains(c.files, "-") && slices.Contains(c.base, "-"):
+		return errors.New("only one of -f and --base can read standard input")
+	case c.request.MaxNestedDepth < 1:
+		return errors.New("--max-nested-depth must be at least 1")
 	}
-	if c.request.MaxNestedDepth < 1 {
-		return cli.UsageError(cmd, errors.New("--max-nested-depth must be at least 1"))
+	return nil
+}
+
+// run prints a verdict even if the source fails, so that a comment on a pull request is never empty.
+func (c *command) run(ctx context.Context, source Source) error {
+	r := newReport(c.collect(ctx, source))
+	r.Verdict = r.verdicts()
+	if len(c.files) > 0 && len(c.base) == 0 {
+		r.Notes = append(r.Notes, "removed manifests were not considered: pass --base")
 	}
-	for _, path := range files {
-		if err := c.addPath(path); err != nil {
-			return err
-		}
+	if err := c.print(r); err != nil {
+		return err
 	}
-	if len(files) > 0 && len(c.request.Apply) == 0 {
-		return fmt.Errorf("no objects found in %s", strings.Join(files, ", "))
+	if code := exitCodes[r.Verdict[0]]; code != cli.ExitOK {
+		return &cli.ExitError{Code: code, Err: r.err}
+	}
+	return nil
+}
+
+func (c *command) diff(ctx context.Context, progress preview.Progress) (preview.Result, error) {
+	namespace, err := c.Namespace()
+	if err != nil {
+		return preview.Result{}, err
+	}
+	c.request.DefaultNamespace = namespace
+	files, err := c.readManifests()
+	if err != nil {
+		return files, err
 	}
 	for _, deletion := range c.deletions {
 		target, err := c.ResolveObject(deletion)
 		if err != nil {
-			return err
+			return files, err
 		}
 		c.request.Delete = append(c.request.Delete, target.Reference())
 	}
-	if cmd.Name() == "comp" {
-		c.filter.namespace = *c.Config.Namespace
-	}
-	c.request.DefaultNamespace, err = c.Namespace()
-	return err
-}
-
-func (c *command) diff(ctx context.Context, progress preview.Progress) (preview.Result, error) {
 	cfg, err := c.Config.ToRESTConfig()
 	if err != nil {
-		return preview.Result{}, fmt.Errorf("cannot load the kubeconfig: %w", err)
+		return files, fmt.Errorf("cannot load the kubeconfig: %w", err)
 	}
 	result, err := standalone.Diff(ctx, cfg, c.engineNamespace, &c.request, progress)
+	result.Invalid = slices.Concat(files.Invalid, result.Invalid)
+	result.Incomplete = slices.Concat(files.Incomplete, result.Incomplete)
+	result.Warnings = slices.Concat(files.Warnings, result.Warnings)
 	if err != nil {
 		return result, fmt.Errorf("cannot preview the change: %w", err)
 	}

@@ -5,12 +5,12 @@ package diff
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
-	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
@@ -38,7 +38,7 @@ func run(t *testing.T, args, resultYAML string, failure error) (stdout, stderr s
 	c, cmd := &command{Printer: Printer{Options: cli.NewOptions(streams)}}, &cobra.Command{}
 	c.addFlags(cmd)
 	must(t, cmd.ParseFlags(strings.Fields(args)))
-	err := c.Run(t.Context(), func(ctx context.Context, progress preview.Progress) (preview.Result, error) {
+	err := c.run(t.Context(), func(ctx context.Context, progress preview.Progress) (preview.Result, error) {
 		if resultYAML == "" && failure == nil {
 			<-ctx.Done()
 			return result, ctx.Err()
@@ -61,10 +61,7 @@ func TestOutput(t *testing.T) {
 	for name, args := range map[string]string{
 		"default":  "",
 		"markdown": "-o markdown",
-		"compact":  "--compact --minimize-composition",
-		"filtered": "--resource shop/web --ignore-paths spec.pipeline[*].input,spec.size",
-		"json":     "-o json --resource web,broken",
-		"yaml":     "-o yaml --resource paused",
+		"json":     "-o json",
 	} {
 		t.Run(name, func(t *testing.T) {
 			stdout, stderr, _ := run(t, args, string(result), nil)
@@ -73,34 +70,88 @@ func TestOutput(t *testing.T) {
 	}
 }
 
-func TestExitCodes(t *testing.T) {
-	const labeled = `xrs: [{changes: [{type: modified, before: {a: 1}, after: {a: 1, metadata: {labels: {a.b/c: d}}}}]}]`
+func TestEachFormatHasTheVerdictAndItsExitCode(t *testing.T) {
+	changed := func(fields string) string {
+		return `{xrs: [{changes: [{type: modified, before: {a: 1}, after: {a: 2}, ` + fields + `}]}]}`
+	}
 	for name, tc := range map[string]struct {
 		args, result string
 		failure      error
-		want         int
+		verdict      string
+		code         int
 		message      string
 	}{
-		"unchanged":        {result: `{xrs: [{}]}`, want: 0, message: "1 unchanged"},
-		"changed":          {result: `{` + labeled + `}`, want: 3, message: "1 modified"},
-		"ignored":          {result: `{` + labeled + `}`, args: "--ignore-paths metadata.labels[a.b/c]", want: 0},
-		"proposed XR":      {result: `{proposed: [{type: added, name: a}], xrs: [{xr: {name: a}, changes: [{type: modified, name: a}]}]}`, want: 3, message: "1 added, 0 modified. XRs: 1 changed"},
-		"invalid resource": {result: `{xrs: [{error: a, invalid: true}]}`, want: 2},
-		"invalid proposal": {failure: preview.InvalidError{Err: errors.New(`"web" is invalid`)}, want: 2, message: `"web" is invalid`},
-		"denied deletion":  {result: `{proposed: [{type: removed, denied: a}]}`, want: 2, message: "a deletion would be denied"},
-		"denied, failing":  {result: `{proposed: [{type: removed, denied: a}], xrs: [{error: b}]}`, want: 1, message: "1 of 1"},
-		"failed XR":        {result: `{xrs: [{error: a, invalid: true}, {error: b}]}`, want: 1, message: "2 of 2"},
-		"new function":     {result: `{xrs: [{error: a, waitingForFunction: true}]}`, want: 4, message: "Cannot preview: a"},
-		"partly broken":    {result: `{xrs: [{error: a, waitingForFunction: true}, {error: b}]}`, want: 1, message: "1 failed"},
-		"fails midway":     {result: `{` + labeled + `}`, failure: errors.New("EOF"), want: 1, message: "Incomplete summary"},
-		"timeout":          {args: "--timeout 1ms", want: 1, message: "raise --timeout"},
+		"unchanged":          {result: `{xrs: [{warnings: [a]}]}`, verdict: "no changes", message: "1 unchanged"},
+		"changed":            {result: changed(""), verdict: "changes", message: "- a: 1\n+ a: 2\n"},
+		"ignored":            {result: changed(""), args: "--ignore-paths a", verdict: "no changes"},
+		"proposed XR":        {result: `{proposed: [{type: added, name: a}], xrs: [{xr: {name: a}, changes: [{type: modified, name: a}]}]}`, verdict: "changes", message: "1 added, 0 modified. XRs: 1 changed"},
+		"invalid manifest":   {result: `{invalid: [{message: a}]}`, verdict: "fails", code: 1, message: "Error: a"},
+		"failed XR":          {result: `{xrs: [{error: a}]}`, verdict: "fails", code: 1, message: "1 failed"},
+		"orphaned":           {result: `{xrs: [{changes: [{type: removed, effect: Orphans}]}]}`, args: "--ignore-paths *", verdict: "destructive", code: 2},
+		"unused Composition": {result: `{proposed: [{type: removed, kind: Composition, name: a, effect: Deletes}]}`, verdict: "changes", message: "--- Composition/a"},
+		"nested XR":          {result: `{xrs: [{changes: [{type: removed, effect: Deletes}]}]}`, verdict: "destructive", code: 2},
+		"held":               {result: `{xrs: [{changes: [{type: removed, holds: [Protected]}]}]}`, verdict: "destructive", code: 2},
+		"denied":             {result: `{proposed: [{type: removed, effect: Deletes, denied: a}]}`, verdict: "destructive", code: 2},
+		"abandoned":          {result: changed("abandons: another region"), args: "--ignore-paths a", verdict: "destructive", code: 2, message: "another region"},
+		"lost key":           {result: changed("lostKeys: [b]"), args: "--ignore-paths a", verdict: "destructive", code: 2},
+		"unknown input":      {result: `{incomplete: [{message: a}]}`, verdict: "incomplete", code: 3, message: "Cannot preview: a"},
+		"unknown XR":         {result: `{xrs: [{incomplete: a}]}`, verdict: "incomplete", code: 3, message: "Cannot preview 1 of 1"},
+		"failed before":      {result: `{xrs: [{error: a, failedBefore: true}]}`, verdict: "incomplete", code: 3, message: "failing before the change: a"},
+		"loss and unknown":   {result: `{proposed: [{type: removed}], xrs: [{incomplete: a}]}`, verdict: "destructive, incomplete", code: 2},
+		"fails midway":       {result: `{proposed: [{type: removed}]}`, failure: errors.New("EOF"), verdict: "fails, destructive, incomplete", code: 1, message: "EOF"},
+		"timeout":            {args: "--timeout 1ms", verdict: "fails, incomplete", code: 1, message: "raise --timeout"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			stdout, stderr, code := run(t, tc.args, tc.result, tc.failure)
-			if code != tc.want || !strings.Contains(stdout+stderr, tc.message) {
-				t.Errorf("want exit code %d and %q, got %d and:\n%s%s", tc.want, tc.message, code, stdout, stderr)
+			for format, prefix := range map[string]string{"diff": "Verdict: ", "markdown": "### Verdict: "} {
+				stdout, stderr, code := run(t, tc.args+" -o "+format, tc.result, tc.failure)
+				if code != tc.code || !strings.HasPrefix(stdout, prefix+tc.verdict+"\n") || !strings.Contains(stdout+stderr, tc.message) {
+					t.Errorf("want %q, exit code %d and %q, got %d and:\n%s%s", tc.verdict, tc.code, tc.message, code, stdout, stderr)
+				}
+			}
+			stdout, _, code := run(t, tc.args+" -o json", tc.result, tc.failure)
+			var got struct{ Verdict []string }
+			must(t, json.Unmarshal([]byte(stdout), &got))
+			if code != tc.code || strings.Join(got.Verdict, ", ") != tc.verdict {
+				t.Errorf("got %q in JSON and exit code %d, want %q and %d", got.Verdict, code, tc.verdict, tc.code)
 			}
 		})
+	}
+}
+
+func TestNotesAndWarningsArePrintedOnce(t *testing.T) {
+	const result = `{admissionSkipped: true, warnings: [deprecated, deprecated], xrs: [{warnings: [deprecated]}]}`
+	for _, format := range []string{"diff", "markdown"} {
+		stdout, _, _ := run(t, "-f new -o "+format, result, nil)
+		for _, want := range []string{"admission was not checked", "removed manifests were not considered", "deprecated"} {
+			if strings.Count(stdout, want) != 1 {
+				t.Errorf("want %q once, got:\n%s", want, stdout)
+			}
+		}
+	}
+	if stdout, _, _ := run(t, "-f new --base old", "{}", nil); strings.Contains(stdout, "Note") {
+		t.Errorf("want no note, got:\n%s", stdout)
+	}
+}
+
+func TestARenameShowsResourceNamesAndExternalNames(t *testing.T) {
+	const result = `{xrs: [{changes: [{type: added, name: net-1f, resourceName: subnet-public},
+  {type: removed, name: net-9c, resourceName: subnet-0, externalName: subnet-0abc}]}]}`
+	for _, format := range []string{"diff", "markdown", "json"} {
+		stdout, _, _ := run(t, "-o "+format, result, nil)
+		for _, want := range []string{`"subnet-0"`, `"subnet-0abc"`, `"subnet-public"`} {
+			if !strings.Contains(stdout, want) {
+				t.Errorf("-o %s lacks %s:\n%s", format, want, stdout)
+			}
+		}
+	}
+}
+
+func TestAChangeInALongTextShowsItsField(t *testing.T) {
+	text := strings.Repeat("line\n", 50)
+	result := fmt.Sprintf(`{xrs: [{changes: [{type: modified, before: {data: {a.conf: %q}}, after: {data: {a.conf: %q}}}]}]}`, text, text+"last\n")
+	stdout, _, _ := run(t, "", result, nil)
+	if !strings.Contains(stdout, "  data[a.conf]: ...\n    line\n    line\n    line\n+   last\n") {
+		t.Errorf("want the field and three lines of context, got:\n%s", stdout)
 	}
 }
 
@@ -110,9 +161,9 @@ func TestEachFormatShowsADenialAndWhatItPrevents(t *testing.T) {
 	lines := []string{"--- App/web, proposed; would be denied", "Denied: the remedy", "--- Disk/data, by App/web; destroys it"}
 	for format, wanted := range map[string][]string{
 		"diff":     lines,
-		"markdown": append([]string{"### Crosswatch: this change destroys resources, and a deletion would be denied"}, lines...),
-		"json":     {`"denied": true`, `"message": "the remedy"`, `"destroyed": 1`},
-		"yaml":     {"denied: true", "message: the remedy", "destroyed: 1"},
+		"markdown": lines,
+		"json":     {`"verdict": "destructive"`, `"message": "the remedy"`, `"destroyed": 1`},
+		"yaml":     {"verdict: destructive", "message: the remedy", "destroyed: 1"},
 	} {
 		stdout, _, _ := run(t, "-o "+format, result, nil)
 		for _, want := range wanted {
@@ -171,16 +222,39 @@ func TestWithoutPaths(t *testing.T) {
 	}
 }
 
-func TestDirectories(t *testing.T) {
-	dir, pod := t.TempDir(), &fstest.MapFile{Data: []byte(`{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}}`)}
-	must(t, os.CopyFS(dir, fstest.MapFS{"a.yaml": pod, "b.json": pod, "README.md": pod, "nested/c.yml": pod}))
-	for recursive, want := range map[bool]int{false: 2, true: 3} {
-		streams, _, _, stderr := genericiooptions.NewTestIOStreams()
-		c := &command{Printer: Printer{Options: cli.NewOptions(streams)}, recursive: recursive}
-		must(t, c.addPath(dir))
-		if warned := strings.Contains(stderr.String(), "nested"); len(c.request.Apply) != want || warned == recursive {
-			t.Errorf("recursive=%t: got %d objects and warnings %q, want %d objects", recursive, len(c.request.Apply), stderr, want)
-		}
+func TestEmptyAndUnreadableInputs(t *testing.T) {
+	const (
+		a      = "---\n{apiVersion: v1, kind: Pod, metadata: {name: a}}\n"
+		b      = "---\n{apiVersion: v1, kind: Pod, metadata: {name: b}}\n"
+		broken = "---\nb: [\n"
+	)
+	type counts struct{ apply, base, invalid, incomplete, warnings int }
+	for name, tc := range map[string]struct {
+		head, base string
+		want       counts
+	}{
+		"everything is removed":            {"", a + b, counts{base: 2}},
+		"everything is new":                {a, "", counts{apply: 1, warnings: 1}},
+		"a broken manifest is not deleted": {broken + a, a + b, counts{apply: 1, base: 1, invalid: 1, incomplete: 1}},
+		"a broken base does not fail":      {a, a + broken, counts{apply: 1, base: 1, incomplete: 1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			// A shell's process substitution passes such a pipe.
+			reader, writer, err := os.Pipe()
+			must(t, err)
+			defer reader.Close()
+			_, err = writer.WriteString(tc.head)
+			must(t, err)
+			must(t, writer.Close())
+			options := cli.NewOptions(genericiooptions.IOStreams{In: strings.NewReader(tc.base)})
+			c := &command{Printer: Printer{Options: options}, files: []string{fmt.Sprint("/dev/fd/", reader.Fd())}, base: []string{"-"}}
+			found, err := c.readManifests()
+			must(t, err)
+			got := counts{len(c.request.Apply), len(c.request.Base), len(found.Invalid), len(found.Incomplete), len(found.Warnings)}
+			if got != tc.want || !c.request.HasBase {
+				t.Errorf("got %+v and HasBase=%t, want %+v and a base", got, c.request.HasBase, tc.want)
+			}
+		})
 	}
 }
 
@@ -191,7 +265,7 @@ func TestEachFormatShowsLostKeys(t *testing.T) {
 	for args, wanted := range map[string][]string{
 		"":                    {line, "1 would lose values"},
 		"--ignore-paths spec": {line},
-		"-o markdown":         {"Crosswatch: this change removes values", "#### Lost keys\n\n```text\n" + line},
+		"-o markdown":         {"#### Losses\n\n```diff\n" + line},
 		"-o json":             {`"losingKeys": 1`, `"lostKeys": [`, `"a.b"`},
 	} {
 		stdout, _, _ := run(t, args, result, nil)

@@ -6,36 +6,70 @@ package diff
 import (
 	"fmt"
 	"reflect"
-	"slices"
+	"strings"
 
+	"github.com/aymanbagabas/go-udiff"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/yaml"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
-// identityFields differ between objects that are otherwise identical.
+// identityFields of a new object only repeat its heading.
 var identityFields = fieldPaths{
+	{"kind"},
 	{"metadata", "name"},
 	{"metadata", "generateName"},
 	{"metadata", "namespace"},
 	{"metadata", "ownerReferences"},
 	{"metadata", "annotations", v1.AnnotationCompositionResourceName},
+	{"metadata", "annotations", v1.AnnotationExternalName},
 	{"metadata", "labels", v1.LabelComposite},
 	{"metadata", "labels", v1.LabelClaimName},
 	{"metadata", "labels", v1.LabelClaimNamespace},
 }
 
-// changeOrder puts the most dangerous changes first.
-var changeOrder = []preview.ChangeType{preview.ChangeRemoved, preview.ChangeAdded, preview.ChangeModified}
+// A group holds changes of one type and kind that have the same diff.
+type group struct {
+	changes []change
+	// lines start with "- ", "+ " or two spaces.
+	lines []string
+}
 
-// groupChanges sorts the changes by changeOrder and groups the identical ones.
-func groupChanges(changes []change) [][]change {
-	groups := groupBy(changes, change.fingerprint)
-	slices.SortStableFunc(groups, func(a, b []change) int {
-		return slices.Index(changeOrder, a[0].Type) - slices.Index(changeOrder, b[0].Type)
-	})
-	return groups
+// groups returns the objects that XRs would add, then those that they would modify, and then the
+// proposed objects. These have no lines, because the user has their manifests.
+func (r *report) groups() ([]group, error) {
+	var added, modified, proposed []change
+	for _, c := range r.changes() {
+		switch {
+		case c.cause == causeProposed:
+			if !c.isLoss {
+				c.before, c.after = nil, nil
+				proposed = append(proposed, c)
+			}
+		case c.Type == preview.ChangeAdded:
+			c.after = withoutPaths(c.after, identityFields)
+			added = append(added, c)
+		case c.Type == preview.ChangeModified:
+			modified = append(modified, c)
+		}
+	}
+	var groups []group
+	for _, changes := range [][]change{added, modified, proposed} {
+		for _, identical := range groupBy(changes, change.fingerprint) {
+			g := group{changes: identical}
+			for _, field := range identical[0].fields() {
+				lines, err := field.lines()
+				if err != nil {
+					return nil, fmt.Errorf("cannot format the change to %s: %w", identical[0].ObjectReference, err)
+				}
+				g.lines = append(g.lines, lines...)
+			}
+			groups = append(groups, g)
+		}
+	}
+	return groups, nil
 }
 
 // groupBy preserves the order of the items.
@@ -56,33 +90,80 @@ func groupBy[T any](items []T, keyOf func(T) string) [][]T {
 
 // fingerprint is equal for changes that set the same fields of a kind from and to the same values.
 func (c change) fingerprint() string {
-	before, after := c.before, c.after
-	if c.Type != preview.ChangeModified {
-		before, after = withoutPaths(before, identityFields), withoutPaths(after, identityFields)
-	}
-	return string(appendDelta(fmt.Appendln(nil, c.Type, c.APIVersion, c.Kind, c.LostKeys), "", before, after))
+	return fmt.Sprintf("%s %s %s %#v", c.Type, c.APIVersion, c.Kind, c.fields()) // fmt sorts map keys
 }
 
-// appendDelta appends the path and both values of each field that differs.
-func appendDelta(delta []byte, path string, before, after any) []byte {
+func (c change) fields() []fieldChange { return appendFields(nil, "", c.before, c.after) }
+
+// A fieldChange has a path in the syntax of fieldPaths. The value of a missing field is nil.
+type fieldChange struct {
+	path          string
+	before, after any
+}
+
+// appendFields appends the innermost fields that differ.
+func appendFields(fields []fieldChange, path string, before, after any) []fieldChange {
 	if reflect.DeepEqual(before, after) {
-		return delta
+		return fields
 	}
 	switch before := before.(type) {
 	case map[string]any:
 		if after, ok := after.(map[string]any); ok {
 			for _, key := range sets.List(sets.KeySet(before).Union(sets.KeySet(after))) {
-				delta = appendDelta(delta, fmt.Sprintf("%s[%q]", path, key), before[key], after[key])
+				fields = appendFields(fields, childPath(path, key), before[key], after[key])
 			}
-			return delta
+			return fields
 		}
 	case []any:
 		if after, ok := after.([]any); ok && len(before) == len(after) {
 			for i := range before {
-				delta = appendDelta(delta, fmt.Sprintf("%s[%d]", path, i), before[i], after[i])
+				fields = appendFields(fields, fmt.Sprintf("%s[%d]", path, i), before[i], after[i])
 			}
-			return delta
+			return fields
 		}
 	}
-	return fmt.Appendf(delta, "%s %#v %#v\n", path, before, after) // fmt sorts map keys
+	return append(fields, fieldChange{path, before, after})
+}
+
+func childPath(path, key string) string {
+	if strings.Contains(key, ".") {
+		return path + "[" + key + "]"
+	}
+	return strings.TrimPrefix(path+"."+key, ".")
+}
+
+var linePrefixes = map[udiff.OpKind]string{udiff.Delete: "- ", udiff.Insert: "+ ", udiff.Equal: "  "}
+
+// lines returns a line diff, which omits the unchanged parts of a long text or list.
+func (f fieldChange) lines() ([]string, error) {
+	before, err := f.toYAML(f.before)
+	if err != nil {
+		return nil, err
+	}
+	after, err := f.toYAML(f.after)
+	if err != nil {
+		return nil, err
+	}
+	unified, err := udiff.ToUnifiedDiff("", "", before, udiff.Lines(before, after), udiff.DefaultContextLines)
+	if err != nil {
+		return nil, err
+	}
+	var lines []string
+	for _, hunk := range unified.Hunks {
+		if hunk.FromLine > 1 {
+			lines = append(lines, "  "+f.path+": ...")
+		}
+		for _, line := range hunk.Lines {
+			lines = append(lines, linePrefixes[line.Kind]+strings.TrimSuffix(line.Content, "\n"))
+		}
+	}
+	return lines, nil
+}
+
+func (f fieldChange) toYAML(value any) (string, error) {
+	if value == nil {
+		return "", nil
+	}
+	data, err := yaml.Marshal(map[string]any{f.path: value})
+	return string(data), err
 }

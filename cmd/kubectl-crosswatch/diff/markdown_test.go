@@ -54,7 +54,7 @@ func TestMarkdownFitsInACommentAndStartsWithDestruction(t *testing.T) {
 	if _, first, _ := strings.Cut(stdout, "--- "); len(stdout) > 65536 || !strings.HasPrefix(first, "DB/last") {
 		t.Errorf("got %d bytes, and first the deletion of %.20s", len(stdout), first)
 	}
-	for _, want := range []string{"destroys resources", "101 removed", "#### Errors", "do not fit"} {
+	for _, want := range []string{"Verdict: fails, destructive", "101 removed", "#### Problems", "do not fit"} {
 		if !strings.Contains(outsideCode(t, stdout), want) {
 			t.Errorf("the comment lacks %q", want)
 		}

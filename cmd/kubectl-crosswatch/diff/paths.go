@@ -6,9 +6,12 @@ package diff
 import (
 	"fmt"
 	"maps"
+	"reflect"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
 var (
@@ -36,6 +39,23 @@ func (p *fieldPaths) Set(value string) error {
 		*p = append(*p, segments)
 	}
 	return nil
+}
+
+// hide removes the fields from the changes, and drops the updates that change nothing else. It
+// never drops a loss.
+func (p *fieldPaths) hide(changes []preview.ResourceChange) []preview.ResourceChange {
+	if len(*p) == 0 {
+		return changes
+	}
+	var kept []preview.ResourceChange
+	for _, c := range changes {
+		c.Before = withoutPaths(c.Before, *p)
+		c.After = withoutPaths(c.After, *p)
+		if c.Type != preview.ChangeModified || isLoss(c, false) || !reflect.DeepEqual(c.Before, c.After) {
+			kept = append(kept, c)
+		}
+	}
+	return kept
 }
 
 // withoutPaths returns the object without the fields. It does not modify the object.

@@ -18,6 +18,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
+const eraseLine = "\r\x1b[K"
+
 // A Source runs a preview. With an error, it can return an incomplete result.
 type Source func(context.Context, preview.Progress) (preview.Result, error)
 
@@ -26,28 +28,43 @@ type Printer struct {
 	*cli.Options
 
 	// Accepted has patterns of the form KIND/NAMESPACE/NAME or KIND/NAME, as for path.Match. The
-	// results of the matching XRs and claims are printed, but do not affect the exit code.
+	// results of the matching XRs and claims are printed, but do not affect the exit code of Rehearse.
 	Accepted []string
 
-	filter              filter
-	timeout             time.Duration
-	output              string
-	compact             bool
-	minimizeComposition bool
+	ignored fieldPaths
+	timeout time.Duration
+	output  string
 }
 
 // AddFlags adds the flags that apply to every preview. timeout is the default of --timeout.
 func (p *Printer) AddFlags(cmd *cobra.Command, timeout time.Duration) {
 	cli.EnumFlag(cmd, &p.output, "output", "o", "Output format.", "diff", "markdown", "json", "yaml")
 	flags := cmd.Flags()
-	flags.BoolVar(&p.compact, "compact", false, "Show only the lines around each change, and only the names of deleted objects.")
-	flags.Var(&p.filter.ignored, "ignore-paths", "Fields to ignore, such as metadata.labels[example.org/team]. Repeatable.")
+	flags.Var(&p.ignored, "ignore-paths", "Fields to ignore, such as metadata.labels[example.org/team]. Losses still count. Repeatable.")
 	flags.DurationVar(&p.timeout, "timeout", timeout, "Time limit for the whole preview. 0 means no limit.")
 }
 
-// Run prints the result of the source, even if it is incomplete. Unless the preview finds nothing, the
-// error is a *cli.ExitError.
-func (p *Printer) Run(ctx context.Context, source Source) error {
+// Rehearse prints the result of the source without a verdict, because a takeover should change
+// nothing at all. It returns a *cli.ExitError for any change or problem.
+func (p *Printer) Rehearse(ctx context.Context, source Source) error {
+	result, failure := p.collect(ctx, source)
+	if err := p.print(newReport(result, failure)); err != nil {
+		return err
+	}
+	result.XRs = slices.DeleteFunc(result.XRs, p.accepts)
+	switch r := newReport(result, failure); {
+	case failure != nil:
+		return &cli.ExitError{Code: cli.ExitFailure, Err: failure}
+	case len(r.Errors) > 0:
+		return &cli.ExitError{Code: cli.ExitFailure, Err: errors.New("some XRs would fail or could not be previewed")}
+	case len(r.changes()) > 0:
+		return &cli.ExitError{Code: cli.ExitDifferences}
+	}
+	return nil
+}
+
+// collect runs the source within the timeout, and hides the ignored fields.
+func (p *Printer) collect(ctx context.Context, source Source) (preview.Result, error) {
 	if p.timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, p.timeout)
@@ -60,21 +77,21 @@ func (p *Printer) Run(ctx context.Context, source Source) error {
 	case err != nil && ctx.Err() != nil:
 		err = errors.New("the preview was canceled")
 	}
-	result = p.filter.apply(result)
-	r := newReport(result, err)
+	result.Proposed = p.ignored.hide(result.Proposed)
+	for i := range result.XRs {
+		result.XRs[i].Changes = p.ignored.hide(result.XRs[i].Changes)
+	}
+	return result, err
+}
+
+func (p *Printer) print(r *report) error {
 	switch p.output {
 	case "diff":
-		err = p.printText(r)
+		return p.printText(r)
 	case "markdown":
-		err = p.printMarkdown(r)
-	default:
-		err = cli.PrintStructured(p.Out, p.output, r)
+		return p.printMarkdown(r)
 	}
-	if err != nil {
-		return err
-	}
-	result.XRs = slices.DeleteFunc(result.XRs, p.accepts)
-	return newReport(result, r.err).exitError()
+	return cli.PrintStructured(p.Out, p.output, r)
 }
 
 func (p *Printer) accepts(x preview.XRDiff) bool {
@@ -87,7 +104,7 @@ func (p *Printer) accepts(x preview.XRDiff) bool {
 func (p *Printer) runWithProgress(ctx context.Context, source Source) (preview.Result, error) {
 	if printers.IsTerminal(p.ErrOut) {
 		fmt.Fprint(p.ErrOut, "Previewing...")
-		defer fmt.Fprintln(p.ErrOut)
+		defer fmt.Fprint(p.ErrOut, eraseLine)
 	}
 	return source(ctx, p.printProgress)
 }
@@ -96,7 +113,7 @@ func (p *Printer) runWithProgress(ctx context.Context, source Source) (preview.R
 func (p *Printer) printProgress(action string, done, total int) {
 	format := "%s %d of %d XRs\n"
 	if printers.IsTerminal(p.ErrOut) {
-		format = "\r\x1b[K%s %d of %d XRs"
+		format = eraseLine + "%s %d of %d XRs"
 	}
 	fmt.Fprintf(p.ErrOut, format, action, done, total)
 }

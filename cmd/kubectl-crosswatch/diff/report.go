@@ -4,13 +4,9 @@
 package diff
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
 	"slices"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -23,8 +19,12 @@ const (
 	statusUnknown   = "unknown"
 )
 
+const causeProposed = "proposed"
+
 // report is the result of a preview. Its JSON form extends that of "crossplane-diff xr".
 type report struct {
+	// Verdict is empty for a rehearsal.
+	Verdict []string `json:"verdict,omitempty"`
 	// Crossplane is true if the report predicts Crossplane instead of Crosswatch.
 	Crossplane bool `json:"crossplane,omitempty"`
 
@@ -34,10 +34,10 @@ type report struct {
 	// Proposed lists the changes to proposed objects that are not XRs or claims.
 	Proposed []change `json:"proposed,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
-	// Partial is true if affected XRs may be missing.
-	Partial bool `json:"partial,omitempty"`
+	// Notes name the checks that were left out. They do not affect the verdict.
+	Notes []string `json:"notes,omitempty"`
 
-	// err is why the report is partial.
+	// err is why the preview ended early. It is also the first of Errors.
 	err error
 }
 
@@ -54,15 +54,13 @@ type summary struct {
 }
 
 type reportError struct {
-	// ResourceID is empty if the error concerns the whole preview.
+	// ResourceID is empty if the error concerns no single object.
 	ResourceID string `json:"resourceID,omitempty"`
 	Message    string `json:"message"`
-	// CannotPreview is true if a function or kind is yet to be installed, and the change may be correct.
-	CannotPreview bool `json:"cannotPreview,omitempty"`
-	// Denied is true if the object's deletion needs a confirmation.
-	Denied bool `json:"denied,omitempty"`
-
-	invalid bool
+	// Verdict is the verdict that the error causes. That of a denied deletion is destructive.
+	Verdict string `json:"verdict"`
+	// FailedBefore is true for an XR that also fails without the change.
+	FailedBefore bool `json:"failedBefore,omitempty"`
 }
 
 type xrReport struct {
@@ -80,6 +78,8 @@ type change struct {
 	Type preview.ChangeType `json:"type"`
 	queryv1alpha1.ObjectReference
 	ResourceName string    `json:"resourceName,omitempty"`
+	ExternalName string    `json:"externalName,omitempty"`
+	Abandons     string    `json:"abandons,omitempty"`
 	Delay        string    `json:"delay,omitempty"`
 	Effect       xr.Effect `json:"effect,omitempty"`
 	Holds        []string  `json:"holds,omitempty"`
@@ -90,15 +90,21 @@ type change struct {
 	Diff map[string]any `json:"diff"`
 
 	before, after map[string]any
-	// cause is "proposed", or names the XR that would make the change.
+	// cause is causeProposed, or names the XR that would make the change.
 	cause  string
 	denied bool
+	isLoss bool
+}
+
+func (c change) destroys() bool {
+	return c.Type == preview.ChangeRemoved && c.Effect == xr.EffectDestroys && len(c.Holds) == 0
 }
 
 func newChange(c preview.ResourceChange, cause string) change {
 	result := change{
 		Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Delay: c.Delay, Effect: xr.Effect(c.Effect), Holds: c.Holds,
 		LostKeys: c.LostKeys, BeforeRollout: c.BeforeRollout, before: c.Before, after: c.After, cause: cause, denied: c.Denied != "",
+		ExternalName: c.ExternalName, Abandons: c.Abandons, isLoss: isLoss(c, cause == causeProposed),
 	}
 	if c.BeforeRollout {
 		result.cause += " before the rollout"
@@ -116,17 +122,19 @@ func newChange(c preview.ResourceChange, cause string) change {
 
 // newReport summarizes a result. err is why the result is incomplete, or nil.
 func newReport(result preview.Result, err error) *report {
-	r := &report{Crossplane: result.Crossplane, Errors: []reportError{}, XRs: []xrReport{}, Warnings: result.Warnings, Partial: err != nil, err: err}
+	r := &report{Crossplane: result.Crossplane, Errors: []reportError{}, XRs: []xrReport{}, Warnings: result.Warnings, err: err}
 	if err != nil {
-		_, invalid := errors.AsType[preview.InvalidError](err)
-		r.Errors = append(r.Errors, reportError{
-			Message: err.Error(), invalid: invalid, CannotPreview: errors.Is(err, preview.ErrKindNotInstalled),
-		})
+		r.addProblems(verdictFails, preview.Problem{Message: err.Error()})
+	}
+	r.addProblems(verdictFails, result.Invalid...)
+	r.addProblems(verdictIncomplete, result.Incomplete...)
+	if result.AdmissionSkipped {
+		r.Notes = append(r.Notes, "admission was not checked: webhooks, policies and quotas can still reject or modify an object")
 	}
 	for _, c := range result.Proposed {
-		r.Proposed = append(r.Proposed, newChange(c, "proposed"))
+		r.Proposed = append(r.Proposed, newChange(c, causeProposed))
 		if c.Denied != "" {
-			r.Errors = append(r.Errors, reportError{ResourceID: c.ObjectReference.String(), Message: c.Denied, Denied: true, invalid: true})
+			r.addProblems(verdictDestructive, preview.Problem{Object: c.ObjectReference, Message: c.Denied})
 		}
 	}
 	for _, x := range result.XRs {
@@ -134,6 +142,16 @@ func newReport(result preview.Result, err error) *report {
 	}
 	r.Summary = summarize(r.changes())
 	return r
+}
+
+func (r *report) addProblems(verdict string, problems ...preview.Problem) {
+	for _, p := range problems {
+		e := reportError{Message: p.Message, Verdict: verdict}
+		if p.Object != (queryv1alpha1.ObjectReference{}) {
+			e.ResourceID = p.Object.String()
+		}
+		r.Errors = append(r.Errors, e)
+	}
 }
 
 func (r *report) addXR(x preview.XRDiff) {
@@ -151,14 +169,21 @@ func (r *report) addXR(x preview.XRDiff) {
 		r.Proposed = slices.Delete(r.Proposed, i, i+1)
 	}
 	entry.Summary = summarize(entry.Changes)
-	if x.Error != "" {
-		entry.Status = statusError
-		if x.WaitingForFunction {
-			entry.Status = statusUnknown
-		}
-		r.Errors = append(r.Errors, reportError{ResourceID: x.XR.String(), Message: x.Error, invalid: x.Invalid, CannotPreview: x.WaitingForFunction})
-	} else if len(entry.Changes) > 0 {
+	if len(entry.Changes) > 0 {
 		entry.Status = statusChanged
+	}
+	if x.Incomplete != "" {
+		entry.Status = statusUnknown
+		r.addProblems(verdictIncomplete, preview.Problem{Object: x.XR, Message: x.Incomplete})
+	}
+	switch {
+	case x.Error == "":
+	case x.FailedBefore:
+		entry.Status = statusUnknown
+		r.Errors = append(r.Errors, reportError{ResourceID: x.XR.String(), Message: x.Error, Verdict: verdictIncomplete, FailedBefore: true})
+	default:
+		entry.Status = statusError
+		r.addProblems(verdictFails, preview.Problem{Object: x.XR, Message: x.Error})
 	}
 	r.XRs = append(r.XRs, entry)
 }
@@ -209,40 +234,4 @@ func (s *summary) addRemoval(c change) {
 	case c.Effect == xr.EffectOrphans:
 		s.Orphaned++
 	}
-}
-
-// exitError ranks a failure first, then an invalid object or a denial, a missing preview, and differences.
-func (r *report) exitError() error {
-	if len(r.Errors) == 0 {
-		if r.Summary == (summary{}) {
-			return nil
-		}
-		return &cli.ExitError{Code: cli.ExitDifferences}
-	}
-	failures := slices.DeleteFunc(slices.Clone(r.Errors), func(e reportError) bool { return e.CannotPreview })
-	if len(failures) == 0 {
-		return &cli.ExitError{Code: cli.ExitCannotPreview, Err: cmp.Or(r.err,
-			fmt.Errorf("cannot preview %d of %d affected XRs until their functions run: install the functions first", len(r.Errors), len(r.XRs)))}
-	}
-	exit := &cli.ExitError{Code: cli.ExitInvalid, Err: r.err}
-	if slices.ContainsFunc(failures, func(e reportError) bool { return !e.invalid }) {
-		exit.Code = cli.ExitFailure
-	}
-	switch failed := len(r.Errors) - r.denials(); {
-	case exit.Err != nil:
-	case failed > 0:
-		exit.Err = fmt.Errorf("%d of %d affected XRs would fail or could not be previewed", failed, len(r.XRs))
-	default:
-		exit.Err = errors.New("a deletion would be denied: confirm it in an earlier change, or keep the object")
-	}
-	return exit
-}
-
-func (r *report) denials() (n int) {
-	for _, e := range r.Errors {
-		if e.Denied {
-			n++
-		}
-	}
-	return n
 }

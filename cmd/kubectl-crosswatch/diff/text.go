@@ -7,20 +7,18 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
-	"github.com/aymanbagabas/go-udiff"
 	"github.com/fatih/color"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"sigs.k8s.io/yaml"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// maxListed limits the names that are printed for one group. Deletions are always listed in full.
+// maxListed limits the names that are printed for one group. Losses are always listed in full.
 const maxListed = 10
 
 var headings = map[preview.ChangeType]struct {
@@ -33,31 +31,38 @@ var headings = map[preview.ChangeType]struct {
 }
 
 func (p *Printer) printText(r *report) error {
-	if r.Partial && len(r.XRs)+len(r.Proposed) == 0 {
-		return nil // the error is the only result
+	groups, err := r.groups()
+	if err != nil {
+		return err
 	}
 	w := bufio.NewWriter(p.Out)
-	for _, group := range groupChanges(r.changes()) {
-		p.printHeading(w, group)
-		if p.showsContent(group[0]) {
-			if err := p.printContent(w, group); err != nil {
-				return fmt.Errorf("cannot format the change to %s: %w", group[0].ObjectReference, err)
-			}
-		}
-		fmt.Fprintln(w)
+	if len(r.Verdict) > 0 {
+		fmt.Fprintf(w, "Verdict: %s\n\n", strings.Join(r.Verdict, ", "))
 	}
-	p.printNotes(w, r)
+	p.printLosses(w, r)
+	errs := r.Errors
+	if r.err != nil {
+		errs = errs[1:] // The command prints it to standard error.
+	}
+	p.printMessages(w, errorMessages(errs))
+	for _, g := range groups {
+		p.printGroup(w, g)
+	}
+	p.printMessages(w, r.warnings())
 	printSummary(w, r)
 	return w.Flush()
 }
 
 func printSummary(w io.Writer, r *report) {
+	if r.err != nil && len(r.XRs)+len(r.Proposed) == 0 {
+		return // The preview did not start.
+	}
 	count := map[string]int{}
 	for _, x := range r.XRs {
 		count[x.Status]++
 	}
 	title := "Summary"
-	if r.Partial || count[statusUnknown] > 0 {
+	if r.isIncomplete() {
 		title = "Incomplete summary"
 	}
 	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. XRs: %d changed, %d unchanged, %d failed.\n", title,
@@ -75,13 +80,16 @@ func printSummary(w io.Writer, r *report) {
 	if n := count[statusUnknown]; n > 0 {
 		fmt.Fprintf(w, "Cannot preview %d of %d XRs.\n", n, len(r.XRs))
 	}
+	for _, note := range r.Notes {
+		fmt.Fprintf(w, "Note: %s.\n", note)
+	}
 }
 
 // destroyedKinds counts the destroyed objects by kind, as in "30 Database, 2 Role".
 func destroyedKinds(r *report) string {
 	byKind, counted := map[string]int{}, sets.New[queryv1alpha1.ObjectReference]()
 	for _, c := range r.changes() {
-		if c.isRemoval() && c.Effect == xr.EffectDestroys && !counted.Has(c.ObjectReference) {
+		if c.destroys() && !counted.Has(c.ObjectReference) {
 			counted.Insert(c.ObjectReference)
 			byKind[notInKind.ReplaceAllString(c.Kind, "")]++
 		}
@@ -93,141 +101,139 @@ func destroyedKinds(r *report) string {
 	return strings.Join(parts, ", ")
 }
 
-func (p *Printer) printHeading(w io.Writer, group []change) {
-	heading := headings[group[0].Type]
-	for i, member := range group {
-		if i == maxListed && member.Type != preview.ChangeRemoved {
-			fmt.Fprintln(w, p.Colorize(heading.color, heading.marker+" "+omitted(len(group))))
-			return
-		}
-		line := fmt.Sprintf("%s %s, %s", heading.marker, member.ObjectReference, member.cause)
-		switch effect := strings.ToLower(string(member.Effect)); {
-		case member.denied:
-			line += "; would be denied, and a confirmed deletion " + effect + " it"
-		case len(member.Holds) > 0:
-			line += fmt.Sprintf("; would be held (%s), and a later deletion %s it", strings.Join(member.Holds, ", "), effect)
-		case len(member.LostKeys) > 0:
-			line += "; loses the keys " + strings.Join(member.LostKeys, ", ")
-		case effect != "":
-			line += "; " + effect + " it"
-		}
-		if member.Delay != "" && len(member.Holds) == 0 {
-			line += "; " + member.Delay
-		}
-		fmt.Fprintln(w, p.Colorize(heading.color, cli.SingleLine(line)))
+func (p *Printer) printLosses(w io.Writer, r *report) {
+	losses := r.losses()
+	for _, c := range losses {
+		fmt.Fprintln(w, p.Colorize(color.FgRed, c.heading(c.outcomes()...)))
 	}
+	if len(losses) > 0 {
+		fmt.Fprintln(w)
+	}
+}
+
+// heading includes the resource name and the external name, because an object's own name is often generated.
+func (c change) heading(outcomes ...string) string {
+	parts := append([]string{fmt.Sprintf("%s %s, %s", headings[c.Type].marker, c.ObjectReference, c.cause)}, outcomes...)
+	var names []string
+	if c.ResourceName != "" {
+		names = append(names, fmt.Sprintf("resource %q", c.ResourceName))
+	}
+	if c.ExternalName != "" {
+		names = append(names, fmt.Sprintf("external name %q", c.ExternalName))
+	}
+	if len(names) > 0 {
+		parts = append(parts, strings.Join(names, ", "))
+	}
+	return cli.SingleLine(strings.Join(parts, "; "))
+}
+
+// outcomes describes a loss.
+func (c change) outcomes() []string {
+	var outcomes []string
+	switch effect := strings.ToLower(string(c.Effect)); {
+	case c.denied:
+		outcomes = append(outcomes, "would be denied, and a confirmed deletion "+effect+" it")
+	case len(c.Holds) > 0:
+		outcomes = append(outcomes, fmt.Sprintf("would be held (%s), and a later deletion %s it", strings.Join(c.Holds, ", "), effect))
+	case effect != "":
+		outcomes = append(outcomes, effect+" it")
+	}
+	if c.Abandons != "" {
+		outcomes = append(outcomes, "abandons a resource: "+c.Abandons)
+	}
+	if len(c.LostKeys) > 0 {
+		outcomes = append(outcomes, "loses the keys "+strings.Join(c.LostKeys, ", "))
+	}
+	if c.Delay != "" && len(c.Holds) == 0 {
+		outcomes = append(outcomes, c.Delay)
+	}
+	return outcomes
+}
+
+func (p *Printer) printGroup(w io.Writer, g group) {
+	heading := headings[g.changes[0].Type]
+	for _, c := range g.changes[:min(len(g.changes), maxListed)] {
+		fmt.Fprintln(w, p.Colorize(heading.color, c.heading()))
+	}
+	if len(g.changes) > maxListed {
+		fmt.Fprintln(w, p.Colorize(heading.color, heading.marker+" "+omitted(len(g.changes))))
+	}
+	for _, line := range g.lines {
+		line = cli.SingleLine(line)
+		switch line[0] {
+		case '-':
+			line = p.Colorize(color.FgRed, line)
+		case '+':
+			line = p.Colorize(color.FgGreen, line)
+		}
+		fmt.Fprintln(w, line)
+	}
+	fmt.Fprintln(w)
 }
 
 func omitted(total int) string {
 	return fmt.Sprintf("and %d more (-o yaml lists all)", total-maxListed)
 }
 
-func (p *Printer) showsContent(first change) bool {
-	if p.minimizeComposition && first.Kind == "Composition" {
-		return false
-	}
-	return !p.compact || first.Type != preview.ChangeRemoved
+// A message is an error or a warning. Its object can be empty.
+type message struct {
+	object, text string
+	color        color.Attribute
 }
 
-// printContent prints the line diff of a group's first change.
-func (p *Printer) printContent(w io.Writer, group []change) error {
-	hunks, err := p.hunks(group[0])
-	if err != nil {
-		return err
-	}
-	if len(group) > 1 {
-		fmt.Fprintf(w, "# %d identical changes; the first is shown.\n", len(group))
-	}
-	for _, hunk := range hunks {
-		if hunk.FromLine > 1 {
-			fmt.Fprintln(w, "  ...")
-		}
-		for _, line := range hunk.Lines {
-			text := strings.TrimSuffix(line.Content, "\n")
-			switch line.Kind {
-			case udiff.Delete:
-				fmt.Fprintln(w, p.Colorize(color.FgRed, "- "+text))
-			case udiff.Insert:
-				fmt.Fprintln(w, p.Colorize(color.FgGreen, "+ "+text))
-			case udiff.Equal:
-				fmt.Fprintln(w, "  "+text)
-			}
+// errorMessages returns the most severe errors first.
+func errorMessages(errs []reportError) []message {
+	var failures, denials, unknown []message
+	for _, e := range errs {
+		switch {
+		case e.Verdict == verdictFails:
+			failures = append(failures, message{e.ResourceID, "Error: " + e.Message, color.FgRed})
+		case e.Verdict == verdictDestructive:
+			denials = append(denials, message{e.ResourceID, "Denied: " + e.Message, color.FgRed})
+		case e.FailedBefore:
+			unknown = append(unknown, message{e.ResourceID, "Already failing before the change: " + e.Message, color.FgYellow})
+		default:
+			unknown = append(unknown, message{e.ResourceID, "Cannot preview: " + e.Message, color.FgYellow})
 		}
 	}
-	return nil
+	return slices.Concat(failures, denials, unknown)
 }
 
-func (p *Printer) hunks(first change) ([]*udiff.Hunk, error) {
-	before, err := toYAML(first.before)
-	if err != nil {
-		return nil, err
+func (r *report) warnings() []message {
+	var messages []message
+	for _, warning := range r.Warnings {
+		messages = append(messages, message{"", "Warning: " + warning, color.FgYellow})
 	}
-	after, err := toYAML(first.after)
-	if err != nil {
-		return nil, err
-	}
-	contextLines := strings.Count(before, "\n")
-	if p.compact {
-		contextLines = udiff.DefaultContextLines
-	}
-	unified, err := udiff.ToUnifiedDiff("", "", before, udiff.Lines(before, after), contextLines)
-	return unified.Hunks, err
-}
-
-func toYAML(object map[string]any) (string, error) {
-	if object == nil {
-		return "", nil
-	}
-	data, err := yaml.Marshal(object)
-	return string(data), err
-}
-
-// note is a message about an XR.
-type note struct {
-	xr, text string
-	color    color.Attribute
-}
-
-func (r *report) notes() []note {
-	var notes []note
 	for _, x := range r.XRs {
 		if x.Skipped != "" {
-			notes = append(notes, note{x.XR.String(), "Skipped: " + x.Skipped, color.FgYellow})
+			messages = append(messages, message{x.XR.String(), "Skipped: " + x.Skipped, color.FgYellow})
 		}
 		for _, p := range x.Protected {
 			text := fmt.Sprintf("Becomes protected: resource %q (%s) of Composition %q", p.ResourceName, p.Kind, p.Composition)
-			notes = append(notes, note{x.XR.String(), text, color.FgCyan})
+			messages = append(messages, message{x.XR.String(), text, color.FgCyan})
 		}
 		for _, warning := range x.Warnings {
-			notes = append(notes, note{x.XR.String(), "Warning: " + warning, color.FgYellow})
+			messages = append(messages, message{x.XR.String(), "Warning: " + warning, color.FgYellow})
 		}
 	}
-	for _, e := range r.Errors {
-		switch {
-		case e.ResourceID == "":
-		case e.Denied:
-			notes = append(notes, note{e.ResourceID, "Denied: " + e.Message, color.FgRed})
-		case e.CannotPreview:
-			notes = append(notes, note{e.ResourceID, "Cannot preview: " + e.Message, color.FgYellow})
-		default:
-			notes = append(notes, note{e.ResourceID, "Error: " + e.Message, color.FgRed})
-		}
-	}
-	return notes
+	return messages
 }
 
-// printNotes prints each distinct message once, followed by the XRs that it concerns.
-func (p *Printer) printNotes(w io.Writer, r *report) {
-	for _, warning := range r.Warnings {
-		fmt.Fprintf(w, "%s\n\n", p.Colorize(color.FgYellow, "Warning: "+cli.SingleLine(warning)))
-	}
-	for _, group := range groupBy(r.notes(), func(n note) string { return n.text }) {
-		fmt.Fprintln(w, p.Colorize(group[0].color, cli.SingleLine(group[0].text)))
-		for _, n := range group[:min(len(group), maxListed)] {
-			fmt.Fprintln(w, " ", cli.SingleLine(n.xr))
+// printMessages prints each distinct text once, followed by the objects that it concerns.
+func (p *Printer) printMessages(w io.Writer, messages []message) {
+	for _, same := range groupBy(messages, func(m message) string { return m.text }) {
+		// Further lines are indented, so that a function's message cannot imitate a verdict.
+		indent := ""
+		for line := range strings.Lines(same[0].text) {
+			fmt.Fprintln(w, p.Colorize(same[0].color, indent+strings.TrimSpace(cli.SingleLine(line))))
+			indent = "  "
 		}
-		if len(group) > maxListed {
-			fmt.Fprintln(w, " ", omitted(len(group)))
+		same = slices.DeleteFunc(slices.Compact(same), func(m message) bool { return m.object == "" })
+		for _, m := range same[:min(len(same), maxListed)] {
+			fmt.Fprintln(w, " ", cli.SingleLine(m.object))
+		}
+		if len(same) > maxListed {
+			fmt.Fprintln(w, " ", omitted(len(same)))
 		}
 		fmt.Fprintln(w)
 	}

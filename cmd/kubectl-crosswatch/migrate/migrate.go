@@ -199,7 +199,7 @@ func (c *command) check(ctx context.Context, namespace string, operator *corev1.
 	}
 	fmt.Fprintln(c.Out, "Rehearsing the takeover.")
 	cmd := rehearse.NewCommand(c.Options)
-	if err := runCommand(ctx, cmd, append(sharedArgs(cmd, operatorArgs), where, "--compact", "--ignore="+strings.Join(objects, ","))...); err != nil {
+	if err := runCommand(ctx, cmd, append(sharedArgs(cmd, operatorArgs), where, "--ignore="+strings.Join(objects, ","))...); err != nil {
 		return fmt.Errorf("the rehearsal did not pass (%w): resolve its failures and changes, or accept those of an XR with --ignore=KIND/NAMESPACE/NAME", err)
 	}
 	return nil

@@ -27,7 +27,7 @@ The command CALLS YOUR FUNCTIONS, through port forwarding and with Crossplane's 
 a function's side effects do happen. It sends the API server only reads and dry runs, and installs
 nothing. Run it as a cluster administrator.
 
-Exit codes: 0 no differences, 1 failure or a failing XR, 2 an object is invalid, 3 differences.`
+Exit codes: 0 no differences, 1 failure or a failing XR, 3 differences.`
 
 // OperatorFlagUsage starts the usage of each flag that has the name and meaning of an operator's flag.
 const OperatorFlagUsage = "As the operator's flag: "
@@ -46,7 +46,7 @@ func NewCommand(o *cli.Options) *cobra.Command {
 		Use:   "rehearse",
 		Short: "Preview a takeover from Crossplane; calls the installed functions",
 		Long:  description,
-		Example: `  kubectl crosswatch rehearse --compact
+		Example: `  kubectl crosswatch rehearse
 
   # Use the WatchPolicies and flags that you will install the operator with.
   kubectl crosswatch rehearse --watch-policy policies.yaml --forbid-adoption -o json`,
@@ -63,7 +63,7 @@ func NewCommand(o *cli.Options) *cobra.Command {
 			if err := c.loadPolicies(); err != nil {
 				return err
 			}
-			return printer.Run(cmd.Context(), func(ctx context.Context, progress preview.Progress) (preview.Result, error) {
+			return printer.Rehearse(cmd.Context(), func(ctx context.Context, progress preview.Progress) (preview.Result, error) {
 				return standalone.Rehearse(ctx, cfg, c.operator, progress)
 			})
 		},

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package manifest reads Kubernetes objects from YAML and JSON files.
+// Package manifest reads Kubernetes objects from YAML and JSON files, and from kustomizations.
 package manifest
 
 import (
@@ -19,6 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/yaml"
 )
+
+const stdinName = "standard input"
 
 // Load returns the objects at the paths, in order. A path is a YAML stream, a directory, or "-" for
 // stdin. A directory contributes its .yaml and .yml files, but not its subdirectories. Lists are
@@ -47,7 +49,7 @@ func Decode(fields map[string]any, into any) error {
 
 func load(stdin io.Reader, path string) ([]*unstructured.Unstructured, error) {
 	if path == "-" {
-		return decodeStream("standard input", stdin)
+		return decodeStream(stdinName, stdin)
 	}
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return loadDirectory(path)
@@ -79,22 +81,54 @@ func loadDirectory(dir string) ([]*unstructured.Unstructured, error) {
 
 func decodeStream(name string, stream io.Reader) ([]*unstructured.Unstructured, error) {
 	var objects []*unstructured.Unstructured
+	for _, d := range readDocuments(stream) {
+		found, err := d.objects()
+		if err != nil {
+			return nil, d.locate(name, err)
+		}
+		objects = append(objects, found...)
+	}
+	return objects, nil
+}
+
+// A document is a part of a YAML stream. It has either content or an error.
+type document struct {
+	number  int
+	content any
+	err     error
+}
+
+func (d document) objects() ([]*unstructured.Unstructured, error) {
+	if d.err != nil {
+		return nil, d.err
+	}
+	return appendObjects(nil, d.content)
+}
+
+func (d document) locate(source string, err error) error {
+	return fmt.Errorf("%s: document %d: %w", source, d.number, err)
+}
+
+// readDocuments skips empty documents, and continues after one that does not parse.
+func readDocuments(stream io.Reader) []document {
+	var documents []document
 	reader := yaml.NewYAMLReader(bufio.NewReader(stream))
 	for n := 1; ; n++ {
-		document, err := reader.Read()
+		text, err := reader.Read()
 		if errors.Is(err, io.EOF) {
-			return objects, nil
-		}
-		for err == nil && len(document) > 0 {
-			var first []byte
-			var content any
-			first, document = cutJSONObject(document)
-			if err = yaml.Unmarshal(first, &content); err == nil && content != nil {
-				objects, err = appendObjects(objects, content)
-			}
+			return documents
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: document %d: %w", name, n, err)
+			return append(documents, document{number: n, err: err})
+		}
+		for len(text) > 0 {
+			var first []byte
+			first, text = cutJSONObject(text)
+			d := document{number: n}
+			d.err = yaml.Unmarshal(first, &d.content)
+			if d.err != nil || d.content != nil {
+				documents = append(documents, d)
+			}
 		}
 	}
 }
@@ -117,6 +151,9 @@ func appendObjects(objects []*unstructured.Unstructured, content any) ([]*unstru
 		return nil, errors.New("not a Kubernetes object: a valid apiVersion and kind are required")
 	}
 	items, isList := fields["items"].([]any)
+	if object.GetKind() == "List" && fields["items"] == nil {
+		return objects, nil // A template with no items leaves the field null.
+	}
 	if !isList || object.GetName() != "" {
 		// The accessors of Unstructured would silently drop all labels if one were not a string.
 		if err := Decode(fields, &metav1.PartialObjectMetadata{}); err != nil {

@@ -167,8 +167,9 @@ func misspelledCompositionIsDegraded(env *gitopsEnv) {
 }
 
 func pluginRespectsGit(env *gitopsEnv) {
-	// The exit code is 3 if anything would change.
-	env.run("kubectl crosswatch diff -f " + example + "platform/apis -f " + example + "tenants")
+	if out := env.run("kubectl crosswatch diff -f " + example + "platform/apis -f " + example + "tenants"); !strings.Contains(out, "Verdict: no changes") {
+		env.T.Errorf("the synced repository differs from the cluster:\n%s", out)
+	}
 
 	env.edit(policyFile, `settlingTime: 2s`, "settlingTime: 3s\n  paused: false")
 	env.push("platform")

@@ -116,13 +116,15 @@ func TestTraceDependentsAndDiffCommands(t *testing.T) {
 	r.expect("__complete diff --delete cm/a", 0, "cm/about\n")
 
 	r.stdin = `{apiVersion: v1, kind: ConfigMap, metadata: {name: theme}, data: {value: dark}}`
-	assertGolden("diff", r.expect("diff -f - --delete cm/about --compact --ignore-paths metadata", 3, "Previewed 2 of 2 XRs"))
+	assertGolden("diff", r.expect("diff -f - --delete cm/about", 2, "Previewed 2 of 2 XRs"))
 	r.stdin = `{apiVersion: v1, kind: ConfigMap, metadata: {name: home, labels: {role: page}}}`
 	r.expect("diff -f -", 0, "0 removed, 0 added, 0 modified")
 	r.stdin = `{apiVersion: ` + kind.GroupVersion().String() + `, kind: Site, metadata: {name: wiki}, spec: {}}`
-	r.expect("diff xr - -o json", 3, `"added": 3`, `"name": "wiki-home"`)
+	r.expect("diff -f - -o json", 0, `"added": 3`, `"name": "wiki-home"`)
 	r.stdin = `{apiVersion: v1, kind: ConfigMap, metadata: {name: Not_Valid}}`
-	r.expect("diff -f -", 2, "Not_Valid")
+	r.expect("diff -f -", 1, "Not_Valid")
+	r.stdin = "a: [\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: theme}, data: {value: dark}}"
+	r.expect("diff -f -", 1, "Verdict: fails\n", "standard input: document 1", "~~~ Gadget/shop-home")
 	r.stdin = `{apiVersion: example.org/v1, kind: Unicorn, metadata: {name: a}}`
 	r.expect("diff -f -", 1, "Unicorn")
 

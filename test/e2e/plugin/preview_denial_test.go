@@ -48,7 +48,7 @@ func TestDiffPredictsTheDenialsOfAdmission(t *testing.T) {
 	}
 
 	r := newPluginRunner(t, env.Cluster.Plane, env.Namespace)
-	r.expect("diff --delete vaultclaim/keys -o markdown", cli.ExitInvalid, "proposed; would be denied", "prune --orphan", "1 destroyed")
+	r.expect("diff --delete vaultclaim/keys -o markdown", cli.ExitDestructive, "proposed; would be denied", "prune --orphan", "1 destroyed")
 	r.expect("trace vaultclaim/keys", cli.ExitOK, "would remove Gadget/"+gadget.GetName())
 
 	env.ConfirmDeletion(gadget)
@@ -60,12 +60,12 @@ func TestDiffPredictsTheDenialsOfAdmission(t *testing.T) {
 	manifest, err := json.Marshal(confirmed)
 	env.Must(err)
 	r.stdin = string(manifest)
-	r.expect("diff -f - --delete namespace/"+env.Namespace, cli.ExitInvalid, "--- Namespace/"+env.Namespace+", proposed; would be denied")
+	r.expect("diff -f - --delete namespace/"+env.Namespace, cli.ExitDestructive, "--- Namespace/"+env.Namespace+", proposed; would be denied")
 
 	env.ConfirmDeletion(claim)
 	env.expectDenial(claim, false)
 	env.expectDenial(namespace, false)
-	r.expect("diff --delete vaultclaim/keys", cli.ExitDifferences, "1 destroyed")
+	r.expect("diff --delete vaultclaim/keys", cli.ExitDestructive, "1 destroyed")
 }
 
 // expectDenial waits until a preview and a dry run of the deletion have the same denial, or both have none.

@@ -44,27 +44,27 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 		return fmt.Sprintf("--- %s (%s), by Depot/%s (%[2]s); %[4]s", object, env.Namespace, by, outcome)
 	}
 
-	r.expect("diff --delete depot/shop", cli.ExitInvalid, line("Bucket/old", "old", "destroys it"), "2 destroyed, 1 orphaned, 0 would be held, 2 other")
+	r.expect("diff --delete depot/shop", cli.ExitDestructive, line("Bucket/old", "old", "destroys it"), "2 destroyed, 1 orphaned, 0 would be held, 2 other")
 	// The parent would compose everything again, but without the data.
-	r.expect("diff --delete depot/old", cli.ExitInvalid, "2 removed", "1 destroyed")
-	r.expect("diff --delete buckets."+buckettest.BucketKind.Group+"/old", cli.ExitInvalid, "proposed; would be denied, and a confirmed deletion destroys it")
+	r.expect("diff --delete depot/old", cli.ExitDestructive, "2 removed", "1 destroyed")
+	r.expect("diff --delete buckets."+buckettest.BucketKind.Group+"/old", cli.ExitDestructive, "proposed; would be denied, and a confirmed deletion destroys it")
 
 	propose(map[string]any{"old": child("old")})
-	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), line("Cache/cold", "shop", "orphans it"))
-	r.expect("diff -f - -o json", cli.ExitDifferences, `"removed": 2`, `"destroyed": 1`, `"orphaned": 1`, `"effect": "Orphans"`)
+	r.expect("diff -f -", cli.ExitDestructive, line("Cache/hot", "shop", "destroys it"), line("Cache/cold", "shop", "orphans it"))
+	r.expect("diff -f - -o json", cli.ExitDestructive, `"removed": 2`, `"destroyed": 1`, `"orphaned": 1`, `"effect": "Orphans"`)
 
 	propose(map[string]any{})
-	r.expect("diff -f -", cli.ExitDifferences, line("Cache/cold", "shop", "would be held (Protected), and a later deletion orphans it"),
+	r.expect("diff -f -", cli.ExitDestructive, line("Cache/cold", "shop", "would be held (Protected), and a later deletion orphans it"),
 		line("Bucket/old", "old", "would be held (Protected), and a later deletion destroys it"))
-	r.expect("diff -f - -o json", cli.ExitDifferences, `"removed": 4`, `"held": 4`, `"holds": [`)
+	r.expect("diff -f - -o json", cli.ExitDestructive, `"removed": 4`, `"held": 4`, `"holds": [`)
 
 	propose(map[string]any{"old": depot("old", map[string]any{"db": provider.Manifest(buckettest.BucketKind, "old", "", nil)}).Object,
 		"hot": provider.Manifest(buckettest.CacheKind, "hot", "other", nil), "cold": provider.Manifest(buckettest.CacheKind, "cold", "cold", nil)})
-	r.expect("diff -f -", cli.ExitDifferences, `resource "db": the pipeline no longer sets the external name`, `to "other", which abandons`, "would no longer orphan")
+	r.expect("diff -f -", cli.ExitDestructive, `resource "db": the pipeline no longer sets the external name`, `abandons a resource: the external name changes`, "would no longer orphan")
 
 	propose(map[string]any{"new": child("new")})
-	r.expect("diff -f -", cli.ExitDifferences, line("Bucket/old", "old", "would be held (Shared, Protected), and a later deletion orphans it"))
+	r.expect("diff -f -", cli.ExitDestructive, line("Bucket/old", "old", "would be held (Shared, Protected), and a later deletion orphans it"))
 
 	r.stdin = "apiVersion: crosswatch.io/v1alpha1\nkind: ProtectionPolicy\nmetadata: {name: all}\nspec: {exempt: [{managedResources: true}]}"
-	r.expect("diff -f -", cli.ExitDifferences, "a ProtectionPolicy are not previewed")
+	r.expect("diff -f -", cli.ExitIncomplete, "ProtectionPolicy/all")
 }

@@ -36,7 +36,7 @@ func TestDiffOfARepositoryIgnoresTrackingAndReportsWhatItCannotPreview(t *testin
 	propose(composition)
 	r.expect("diff -f -", cli.ExitFailure, "1 failed")
 	r.stdin += "---\n{apiVersion: pkg.crossplane.io/v1, kind: Function, metadata: {name: added}, spec: {package: 'example.org/team/added:v1'}}"
-	r.expect("diff -f -", cli.ExitCannotPreview, "Cannot preview 1 of 1 XRs")
+	r.expect("diff -f -", cli.ExitIncomplete, "Cannot preview 1 of 1 XRs")
 
 	r.stdin = "apiVersion: example.org/v1\nkind: Novel\nmetadata: {name: a}\n"
 	r.expect("diff -f -", cli.ExitFailure)
@@ -45,5 +45,5 @@ apiVersion: apiextensions.crossplane.io/v2
 kind: CompositeResourceDefinition
 metadata: {name: novels.example.org}
 spec: {group: example.org, names: {kind: Novel, plural: novels}, versions: [{name: v1, served: true, referenceable: true}]}`
-	r.expect("diff -f - -o json", cli.ExitCannotPreview, `"cannotPreview": true`)
+	r.expect("diff -f - -o json", cli.ExitIncomplete, `"cannotPreview": true`)
 }

@@ -107,9 +107,9 @@ func TestDiffShowsWhatPresentRevisionsLoseToASharedInput(t *testing.T) {
 	}
 	propose(parts("disk", "disk role"))
 	line := fmt.Sprintf("--- Gadget/inner-role (%s), by Armory/inner (%[1]s) before the rollout; destroys it", env.Namespace)
-	t.Log(r.expect("diff -f - --compact --minimize-composition", cli.ExitDifferences, line, "2 destroyed", "add to shared inputs first"))
-	r.expect("diff -f - --resource outer -o markdown", cli.ExitDifferences, line, "this change destroys resources")
-	r.expect("diff -f - -o json", cli.ExitDifferences, `"beforeRollout": true`, `"removed": 2`)
+	t.Log(r.expect("diff -f -", cli.ExitDestructive, line, "2 destroyed", "add to shared inputs first"))
+	r.expect("diff -f - -o markdown", cli.ExitDestructive, line, "Verdict: destructive")
+	r.expect("diff -f - -o json", cli.ExitDestructive, `"beforeRollout": true`, `"removed": 2`)
 	propose(parts("unknown", "disk role"))
 	r.expect("diff -f -", cli.ExitFailure, "Error: before the rollout: ", "no such part")
 

@@ -48,7 +48,7 @@ const guideShell = `kubectl() {
     wait) set -- "$@" --timeout="$TIMEOUT" ;;
   esac
   [[ " $* " == *" -n "* ]] || set -- "$@" --namespace="$NAMESPACE"
-  command kubectl "$@" || { [ $? = 3 ] && [ "$2" = diff ]; }
+  command kubectl "$@" || { [ $? = 2 ] && [ "$2" = diff ]; }
 }
 `
 
@@ -191,7 +191,7 @@ func (r *recipe) renameResource() {
 	r.Start(platform("db"))
 	check := r.ForbidCreates()
 	r.write("composition.yaml", r.Composition(platform("database"), movetest.Moved("db", "database")))
-	r.next("0 removed, 0 added")
+	r.next("Verdict: changes", "0 removed, 0 added")
 	r.Eventually("the new revision", r.Uses(r.Revision()))
 	r.ExpectKept("database")
 	check()
@@ -400,8 +400,8 @@ func TestDiffWarnsOfForgottenMovesAndChangedExternalNames(t *testing.T) {
 		r.stdin = string(manifest)
 		r.expect("diff -f -", code, want)
 	}
-	diff(movetest.Database("data"), cli.ExitDifferences, v1.AnnotationMoved+`: '{"db":"data","db-password":"data-password"}'`)
-	diff(movetest.Bucket("db", "other")+movetest.Password("db-password"), cli.ExitDifferences, `keeps the external name "`+env.ExternalName+`"`)
+	diff(movetest.Database("data"), cli.ExitDestructive, v1.AnnotationMoved+`: '{"db":"data","db-password":"data-password"}'`)
+	diff(movetest.Bucket("db", "other")+movetest.Password("db-password"), cli.ExitOK, `keeps the external name "`+env.ExternalName+`"`)
 	diff(strings.Replace(movetest.Database("db"), "north", "south", 1), cli.ExitFailure, `from "north" to "south", which would abandon`)
 	env.ExpectKept("db")
 }

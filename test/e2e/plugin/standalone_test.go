@@ -78,7 +78,8 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 	t.Parallel()
 	c := startRehearsalCluster(t)
 	operator := c.startOperator()
-	c.eventually("apply", "-f", "testdata/rehearsal.yaml", "-f", "testdata/helm.yaml")
+	c.eventually("apply", "-f", "testdata/rehearsal.yaml", "-f", "testdata/helm.yaml", "-f", "testdata/sample/provider.yaml")
+	c.eventually("apply", "-k", "testdata/sample/main/platform")
 	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "apps,databases", "--all")
 	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "app/nested")
 	c.eventually("create", "-f", "testdata/rollout-policy.yaml")
@@ -87,17 +88,17 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 	diff := func(manifest string, code int, want ...string) string {
 		t.Helper()
 		r.stdin = "---\n" + manifest
-		return r.expect("diff --compact -f -", code, want...)
+		return r.expect("diff -f -", code, want...)
 	}
 
 	r.expect("diff -f testdata/rehearsal.yaml", cli.ExitOK, "0 removed, 0 added, 0 modified")
-	diff(withoutVolume, cli.ExitDifferences, "would be held (Protected)")
-	diff(withoutPersistence, cli.ExitDifferences, "by App/chart (shop); loses the keys persistence\n", "1 would lose values")
-	diff(withRename, cli.ExitDifferences, "Summary: 0 removed, 0 added, 2 modified")
-	diff(withoutResourcesField, cli.ExitInvalid, "the operator keeps the present CRD")
+	diff(withoutVolume, cli.ExitDestructive, "would be held (Protected)")
+	diff(withoutPersistence, cli.ExitDestructive, "by App/chart (shop); loses the keys persistence;", "1 would lose values")
+	diff(withRename, cli.ExitOK, "Summary: 0 removed, 0 added, 2 modified")
+	diff(withoutResourcesField, cli.ExitFailure, "the operator keeps the present CRD")
 	diff(withForeignSpy, cli.ExitFailure, "requirableFrom: Cluster")
-	diff(withNewRevision, cli.ExitDifferences, "Skipped: pinned")
-	r.expect("diff --delete app/steady", cli.ExitInvalid, "would be denied")
+	diff(withNewRevision, cli.ExitOK, "Skipped: pinned")
+	r.expect("diff --delete app/steady", cli.ExitDestructive, "would be denied")
 
 	operator.Stop()
 	c.kubectl("delete", "validatingadmissionpolicybindings,validatingwebhookconfigurations", "--all")
@@ -109,19 +110,20 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 	c.patch("app/spy", `{"spec":{"resources":{"new":{"apiVersion":"v1","kind":"ConfigMap","data":{"size":"small"}}}}}`)
 	before := c.snapshot()
 
-	diff(withoutVolume, cli.ExitDifferences, "by App/steady (shop); destroys it\n", "Crossplane would destroy: 1 PersistentVolumeClaim.")
-	diff(withoutPersistence, cli.ExitDifferences, "by App/chart (shop); loses the keys persistence\n", "1 would lose values")
-	diff(withRename, cli.ExitDifferences, "--- ConfigMap/dropped (shop)", "+++ ConfigMap/dropped (shop)", "Summary: 1 removed, 1 added, 1 modified")
-	diff(withoutResourcesField, cli.ExitDifferences, "the new schema erases spec.resources", "1 PersistentVolumeClaim", "~~~ App/edited (shop), proposed")
-	diff(withForeignSpy, cli.ExitDifferences, "0 failed")
-	diff(withNewRevision, cli.ExitDifferences, "Summary: 0 removed, 0 added, 1 modified")
-	out := diff(withToken, cli.ExitDifferences, "Found the dependencies of 14 of 14 XRs", "Summary: 0 removed, 1 added, 0 modified. XRs: 0 changed, 1 unchanged")
+	r.checkDiffSamples()
+	diff(withoutVolume, cli.ExitDestructive, "by App/steady (shop); destroys it; resource \"data\"\n", "Crossplane would destroy: 1 PersistentVolumeClaim.")
+	diff(withoutPersistence, cli.ExitDestructive, "by App/chart (shop); loses the keys persistence;", "1 would lose values")
+	diff(withRename, cli.ExitDestructive, "--- ConfigMap/dropped (shop)", "+++ ConfigMap/dropped (shop)", "Summary: 1 removed, 1 added, 1 modified")
+	diff(withoutResourcesField, cli.ExitDestructive, "the new schema erases spec.resources", "1 PersistentVolumeClaim", "~~~ App/edited (shop), proposed")
+	diff(withForeignSpy, cli.ExitOK, "0 failed")
+	diff(withNewRevision, cli.ExitOK, "Summary: 0 removed, 0 added, 1 modified")
+	out := diff(withToken, cli.ExitOK, "Found the dependencies of 15 of 15 XRs", "Summary: 0 removed, 1 added, 0 modified. XRs: 0 changed, 1 unchanged")
 	if strings.Contains(out, "password-first") {
 		t.Errorf("the output contains a Secret's value:\n%s", out)
 	}
-	r.expect("diff --delete app/steady -o markdown", cli.ExitDifferences, "this change destroys resources", "Crossplane would destroy: 2 ConfigMap, 1 PersistentVolumeClaim.")
+	r.expect("diff --delete app/steady -o markdown", cli.ExitDestructive, "Verdict: destructive", "Crossplane would destroy: 2 ConfigMap, 1 PersistentVolumeClaim.")
 	report := &rehearsal.Report{}
-	framework.Must(t, json.Unmarshal([]byte(r.expect("diff --delete xrd/xdatabases.shop.example.org -o json", cli.ExitDifferences, `"crossplane": true`)), report))
+	framework.Must(t, json.Unmarshal([]byte(r.expect("diff --delete xrd/xdatabases.shop.example.org -o json", cli.ExitDestructive, `"crossplane": true`)), report))
 	if removed := slices.Collect(maps.Keys(report.Changes())); !slices.Contains(removed, "Database/orders (shop)") || !slices.Contains(removed, "XDatabase/orders-xr") {
 		t.Errorf("got the changes %q, want the XRD's claims and XRs", removed)
 	}

@@ -105,14 +105,14 @@ func TestPluginCoversAllShards(t *testing.T) {
 		{line: "dependents configmap/settings --transitive -o yaml", want: []string{"Tier", "Stack"}},
 		{line: "trace stack/shop", want: []string{"settings", "limits", "Gadget/shop"}},
 		// The Tier is affected both directly and through the Stack, and the Probe indirectly.
-		{line: "diff -f -", stdin: proposeValue("settings", "blue"), code: 3, want: []string{"blue-blue-low", "other XRs require a Gadget"}},
+		{line: "diff -f -", stdin: proposeValue("settings", "blue"), want: []string{"blue-blue-low", "Probe/shop"}},
 		// Each shard has the root of a tree.
 		{
 			line: "diff -f - -o yaml", stdin: proposeValue("limits", "high") + fmt.Sprintf(newXR, "Stack", "blog") + fmt.Sprintf(newXR, "Probe", "wiki"),
-			code: 3, want: []string{"red-red-high", "blog", "wiki"},
+			want: []string{"red-red-high", "blog", "wiki"},
 		},
-		{line: "diff --delete namespace/" + env.Namespace + " --compact", code: 3, want: []string{"--- Stack/shop", "--- Probe/shop", "--- Gadget/shop"}},
-		{line: "diff --delete stack/shop --compact", code: 3, want: []string{"--- Tier/shop", "--- Gadget/shop"}},
+		{line: "diff --delete namespace/" + env.Namespace, code: 2, want: []string{"--- Stack/shop", "--- Probe/shop", "--- Gadget/shop"}},
+		{line: "diff --delete stack/shop", code: 2, want: []string{"--- Tier/shop", "--- Gadget/shop"}},
 	}
 	unsharded := make([]string, len(cases))
 	for i, c := range cases {
@@ -135,7 +135,7 @@ func TestPluginCoversAllShards(t *testing.T) {
 	const missing = "shards that did not respond: east;"
 	env.runPlugin(pluginCase{line: "dependents configmap/settings", want: []string{"Stack/shop", missing}})
 	env.runPlugin(pluginCase{line: "trace stack/shop", want: []string{"settings", "Gadget/shop", missing}})
-	env.runPlugin(pluginCase{line: "diff -f -", stdin: proposeValue("settings", "blue"), code: 3, want: []string{"blue-blue-medium"}})
+	env.runPlugin(pluginCase{line: "diff -f -", stdin: proposeValue("settings", "blue"), want: []string{"blue-blue-medium"}})
 	env.runPlugin(pluginCase{line: "why tier/shop", code: 1, want: []string{`shard "east" did not respond`}})
 
 	t.Log("So is a shard that holds its Lease but cannot be reached.")

@@ -42,7 +42,7 @@ func TestPluginFollowsRolloutOfAnotherShard(t *testing.T) {
 
 	proposal := fmt.Sprintf("apiVersion: apiextensions.crossplane.io/v1\nkind: Composition\nmetadata: {name: %s}\n"+
 		"spec: {pipeline: [{step: convoy, functionRef: {name: convoy}, input: {apiVersion: example.org/v1, kind: Input}}]}", composition.Name)
-	env.runPlugin(pluginCase{line: "diff -f -", stdin: proposal, code: 3, want: []string{"+++ Gadget/b ", "1 changed, 1 unchanged"}})
+	env.runPlugin(pluginCase{line: "diff -f -", stdin: proposal, want: []string{"+++ Gadget/b ", "1 changed, 1 unchanged"}})
 
 	t.Log("While the shard is down, the previous outcome is not reported.")
 	east.Stop()

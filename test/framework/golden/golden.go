@@ -16,7 +16,12 @@ import (
 // is set, it writes the file instead.
 func Assert(t testing.TB, name, got string) {
 	t.Helper()
-	path := filepath.Join("testdata", name+".golden")
+	AssertFile(t, filepath.Join("testdata", name+".golden"), got)
+}
+
+// AssertFile is Assert for any file, such as a page of the docs.
+func AssertFile(t testing.TB, path, got string) {
+	t.Helper()
 	if os.Getenv("UPDATE_GOLDEN") != "" {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)

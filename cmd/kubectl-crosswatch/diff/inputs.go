@@ -1,0 +1,83 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package diff
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
+)
+
+// readManifests adds -f and --base to the request. The result has the problems of the files.
+func (c *command) readManifests() (preview.Result, error) {
+	var found preview.Result
+	head, err := manifest.ReadRepository(c.In, c.files...)
+	if err != nil {
+		return found, err
+	}
+	base, err := manifest.ReadRepository(c.In, c.base...)
+	if err != nil {
+		return found, fmt.Errorf("--base: %w", err)
+	}
+	if len(c.files) > 0 && isEmpty(head) && isEmpty(base) {
+		return found, fmt.Errorf("no objects found in %s", strings.Join(slices.Concat(c.files, c.base), ", "))
+	}
+	c.request.Apply = head.Objects
+	c.request.Base = base.Objects
+	c.request.HasBase = len(c.base) > 0
+	if c.request.HasBase && isEmpty(base) {
+		found.Warnings = append(found.Warnings, "--base is empty, so no manifest counts as removed: check the path or the command that produces it")
+	}
+	for _, err := range head.Errors {
+		if errors.Is(err, manifest.ErrChart) {
+			found.Incomplete = append(found.Incomplete, preview.Problem{Message: err.Error()})
+		} else {
+			found.Invalid = append(found.Invalid, preview.Problem{Message: err.Error()})
+		}
+	}
+	for _, err := range base.Errors {
+		found.Incomplete = append(found.Incomplete, preview.Problem{Message: "--base: " + err.Error()})
+	}
+	if len(head.Errors) > 0 {
+		found.Incomplete = append(found.Incomplete, withholdRemovals(&c.request)...)
+	}
+	return found, nil
+}
+
+func isEmpty(r *manifest.Repository) bool { return len(r.Objects)+len(r.Errors) == 0 }
+
+// withholdRemovals drops and reports the manifests that are only in the base. Any of them can have
+// moved to a file that cannot be read.
+func withholdRemovals(request *preview.Request) []preview.Problem {
+	keyOf := func(obj *unstructured.Unstructured) [3]string {
+		return [3]string{obj.GroupVersionKind().GroupKind().String(), cmp.Or(obj.GetNamespace(), request.DefaultNamespace), obj.GetName()}
+	}
+	applied := sets.New[[3]string]()
+	for _, obj := range request.Apply {
+		applied.Insert(keyOf(obj))
+	}
+	var kept []*unstructured.Unstructured
+	var withheld []preview.Problem
+	for _, obj := range request.Base {
+		if applied.Has(keyOf(obj)) {
+			kept = append(kept, obj)
+			continue
+		}
+		withheld = append(withheld, preview.Problem{
+			Object:  queryv1alpha1.NewObjectReference(obj.GroupVersionKind(), obj.GetNamespace(), obj.GetName()),
+			Message: "the manifest is either removed, or in an input that cannot be read",
+		})
+	}
+	request.Base = kept
+	return withheld
+}

@@ -1,0 +1,78 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package manifest
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
+)
+
+// addKustomizations adds the output of each kustomization file that no other one includes. It
+// returns the real paths of all included files.
+func (r *Repository) addKustomizations(paths []string) sets.Set[string] {
+	outputs := map[string][]byte{}
+	errs := map[string]error{}
+	included := sets.New[string]()
+	// A base need not build on its own, so its error counts only if no working overlay includes it.
+	working := sets.New[string]()
+	for _, path := range paths {
+		disk := recordingDisk{FileSystem: filesys.MakeFsOnDisk(), read: sets.New[string]()}
+		outputs[path], errs[path] = build(disk, path)
+		inputs := disk.read.Delete(realPath(path)).UnsortedList()
+		included.Insert(inputs...)
+		if errs[path] == nil {
+			working.Insert(inputs...)
+		}
+	}
+	for _, path := range paths {
+		switch {
+		case errs[path] != nil && !working.Has(realPath(path)):
+			r.Errors = append(r.Errors, fmt.Errorf("%s: %w", path, errs[path]))
+		case !included.Has(realPath(path)):
+			r.add(path, readDocuments(bytes.NewReader(outputs[path])))
+		}
+	}
+	return included
+}
+
+// build returns a YAML stream. It is empty for a Component, which only modifies other kustomizations.
+func build(disk filesys.FileSystem, path string) ([]byte, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	var kustomization types.Kustomization
+	if err := kustomization.Unmarshal(data); err != nil {
+		return nil, err
+	}
+	if kustomization.Kind == types.ComponentKind {
+		return nil, nil
+	}
+	options := krusty.MakeDefaultOptions()
+	options.LoadRestrictions = types.LoadRestrictionsNone // GitOps tools can allow files outside the directory.
+	resources, err := krusty.MakeKustomizer(options).Run(disk, realPath(filepath.Dir(path)))
+	if err != nil {
+		return nil, err
+	}
+	return resources.AsYaml()
+}
+
+// A recordingDisk records the real paths of the files that kustomize reads.
+type recordingDisk struct {
+	filesys.FileSystem
+
+	read sets.Set[string]
+}
+
+func (d recordingDisk) ReadFile(path string) ([]byte, error) {
+	d.read.Insert(realPath(path))
+	return d.FileSystem.ReadFile(path)
+}

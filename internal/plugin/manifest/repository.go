@@ -1,0 +1,184 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package manifest
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/kustomize/api/konfig"
+)
+
+// ErrChart reports a Helm chart, whose manifests depend on values that only the user knows.
+var ErrChart = errors.New(`cannot read a Helm chart: pass the output of "helm template" in its place`)
+
+// A Repository holds the manifests that a user would apply.
+type Repository struct {
+	// Objects has one copy of identical manifests.
+	Objects []*unstructured.Unstructured
+	// Errors name the documents, files and directories whose manifests are missing from Objects.
+	Errors []error
+
+	encoded sets.Set[string]
+}
+
+// ReadRepository reads files, kustomizations, directories and, for "-", stdin. It searches a
+// directory recursively for kustomizations and for YAML and JSON files with manifests, and omits
+// those that a kustomization includes. It fails only if one of the paths cannot be opened.
+func ReadRepository(stdin io.Reader, paths ...string) (*Repository, error) {
+	r := &Repository{encoded: sets.New[string]()}
+	for _, path := range paths {
+		if err := r.addPath(stdin, path); err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+func (r *Repository) addPath(stdin io.Reader, path string) error {
+	if path == "-" {
+		r.add(stdinName, readDocuments(stdin))
+		return nil
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	switch {
+	case err != nil:
+		return err
+	case info.IsDir():
+		r.addDirectory(path)
+	case slices.Contains(konfig.RecognizedKustomizationFileNames(), filepath.Base(path)):
+		r.addDirectory(filepath.Dir(path))
+	default:
+		r.add(path, readDocuments(file))
+	}
+	return nil
+}
+
+func (r *Repository) addDirectory(dir string) {
+	found := &search{visited: sets.New[string]()}
+	found.visit(dir)
+	r.Errors = append(r.Errors, found.errs...)
+	included := r.addKustomizations(found.kustomizations)
+	for _, path := range found.files {
+		if !included.Has(realPath(path)) {
+			r.addIfManifest(path)
+		}
+	}
+}
+
+// addIfManifest ignores the files of other tools, such as workflows and Helm values.
+func (r *Repository) addIfManifest(path string) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		r.Errors = append(r.Errors, err)
+		return
+	}
+	if filepath.Ext(path) == ".json" && !bytes.Contains(data, []byte(`"kind"`)) {
+		return // Editors and compilers allow comments in their JSON files, which do not parse.
+	}
+	if documents := readDocuments(bytes.NewReader(data)); slices.ContainsFunc(documents, document.mayBeManifest) {
+		r.add(path, documents)
+	}
+}
+
+// mayBeManifest is also true for a manifest with a syntax error or one misspelled field.
+func (d document) mayBeManifest() bool {
+	content, _ := d.content.(map[string]any)
+	fields := sets.KeySet(content)
+	isObject := fields.HasAny("apiVersion", "kind") && fields.HasAny("metadata", "spec", "data", "items")
+	return isObject || d.err != nil
+}
+
+func (r *Repository) add(source string, documents []document) {
+	for _, d := range documents {
+		objects, err := d.objects()
+		for _, object := range objects {
+			err = errors.Join(err, r.addObject(object))
+		}
+		if err != nil {
+			r.Errors = append(r.Errors, d.locate(source, err))
+		}
+	}
+}
+
+func (r *Repository) addObject(object *unstructured.Unstructured) error {
+	if object.GetName() == "" && object.GetGenerateName() == "" {
+		return fmt.Errorf("an object of kind %s has no metadata.name", object.GetKind())
+	}
+	encoded, err := object.MarshalJSON()
+	if err != nil {
+		return err
+	}
+	if object.GetName() == "" || !r.encoded.Has(string(encoded)) {
+		r.encoded.Insert(string(encoded))
+		r.Objects = append(r.Objects, object)
+	}
+	return nil
+}
+
+// A search finds the files below a directory. Unlike filepath.WalkDir, it follows symbolic links.
+type search struct {
+	files          []string
+	kustomizations []string
+	errs           []error
+	visited        sets.Set[string]
+}
+
+func (s *search) visit(dir string) {
+	if s.visited.Has(realPath(dir)) || filepath.Base(dir) == ".git" {
+		return
+	}
+	s.visited.Insert(realPath(dir))
+	// A kustomization decides which of the files below it are applied.
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
+		if path := filepath.Join(dir, name); isFile(path) {
+			s.kustomizations = append(s.kustomizations, path)
+			return
+		}
+	}
+	if isFile(filepath.Join(dir, "Chart.yaml")) {
+		s.errs = append(s.errs, fmt.Errorf("%s: %w", dir, ErrChart))
+		return
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		s.errs = append(s.errs, err)
+	}
+	for _, entry := range entries {
+		path := filepath.Join(dir, entry.Name())
+		if info, err := os.Stat(path); err == nil && info.IsDir() {
+			s.visit(path)
+		} else if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path)) {
+			s.files = append(s.files, path)
+		}
+	}
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.IsDir()
+}
+
+// realPath is equal for all paths to one existing file.
+func realPath(path string) string {
+	if absolute, err := filepath.Abs(path); err == nil {
+		path = absolute
+	}
+	if resolved, err := filepath.EvalSymlinks(path); err == nil {
+		return resolved
+	}
+	return path
+}
