@@ -21,6 +21,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 )
 
 // Options describe the Crossplane that takes over.
@@ -55,6 +56,8 @@ type Finding struct {
 	Check string `json:"check"`
 	// Object has the form "Kind name" or "Kind namespace/name".
 	Object string `json:"object"`
+	// Detail, if any, is a sentence about this object alone, so that many can share Message and Remedy.
+	Detail string `json:"detail,omitempty"`
 	// Message describes what Crossplane would do, and what a Preparation changes.
 	Message string `json:"message"`
 	// Remedy describes how to resolve the finding, or how to undo a Preparation.
@@ -89,10 +92,20 @@ func (p Plan) with(severity Severity) []Finding {
 	return slices.DeleteFunc(slices.Clone(p.Findings), func(f Finding) bool { return f.Severity != severity })
 }
 
-// Print writes the findings as text, with the blockers last. It writes nothing if there are none.
+// Print writes each instruction once, followed by one line for each object that it applies to. The
+// blockers come last. It writes nothing if there are no findings.
 func (p Plan) Print(w io.Writer) {
+	var headings []string
+	objects := map[string][]string{}
 	for _, f := range slices.Concat(p.with(Warning), p.Preparations(), p.Blockers()) {
-		_, _ = fmt.Fprintf(w, "%s [%s] %s\n  %s\n  %s\n", f.Severity, f.Check, f.Object, f.Message, f.Remedy)
+		heading := fmt.Sprintf("%s [%s] %s\n  %s", f.Severity, f.Check, f.Message, f.Remedy)
+		if objects[heading] == nil {
+			headings = append(headings, heading)
+		}
+		objects[heading] = append(objects[heading], strings.TrimSuffix(f.Object+": "+f.Detail, ": "))
+	}
+	for _, heading := range headings {
+		_, _ = fmt.Fprintf(w, "%s\n  - %s\n", heading, strings.Join(objects[heading], "\n  - "))
 	}
 }
 

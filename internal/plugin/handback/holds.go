@@ -75,9 +75,9 @@ func (in *inspection) checkPause(c composite, r xr.HeldResource, o object) {
 	case r.SharedWith == "", o.GetDeletionTimestamp() != nil:
 		in.reportPrune(o)
 	default:
-		in.prepare("Shared", c,
-			fmt.Sprintf("Deleting %s would destroy the external resource of another managed resource. The rollback sets it to orphan, and leaves it paused.", o),
-			"To remove the object, check that it still orphans, delete it, and then remove its annotation "+v1.AnnotationPaused+".",
+		in.prepare("Shared", c, fmt.Sprintf("It holds %s.", o),
+			"Deleting the held resource would destroy the external resource of another one. The rollback sets it to orphan, and leaves it paused.",
+			"Do not restore its policies.",
 			func(ctx context.Context) error { return o.update(ctx, retireTwin) })
 	}
 }
@@ -107,15 +107,14 @@ func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) 
 	if r.Below != "" || o.GetDeletionTimestamp() != nil || !metav1.IsControlledBy(o, c) && !slices.ContainsFunc(c.xr().ResourceRefs(), c.refersTo(o)) {
 		return
 	}
-	message := fmt.Sprintf("Crossplane would delete the held %s (resource %q).", o, r.ResourceName)
 	if c.xr().Paused() { // The hold may be out of date.
+		message := fmt.Sprintf("Crossplane would delete the held %s (resource %q).", o, r.ResourceName)
 		in.refuse(checkHeld, c, message, "Make the pipeline desire it again.")
 		return
 	}
-	in.prepare(checkHeld, c, message+" The rollback detaches it, so it stays until you delete it, even without the XR. "+
-		"A managed resource, or each one below a nested XR, is also set to orphan. A nested XR whose pipeline would undo that is paused. "+
-		"Until the rollback ends, ProtectionPolicy "+in.protectionName()+" protects all resources, so deleting any XR needs a confirmation.",
-		"To undo that, see \"Attach a resource again\" in docs/migrate/rollback-checks.md.",
+	in.prepare(checkHeld, c, fmt.Sprintf("It holds %s (resource %q).", o, r.ResourceName),
+		"Crossplane would delete the held resources. The rollback detaches them, sets managed resources to orphan, and pauses a nested XR that would undo that.",
+		"To keep them attached, revert the change first. Until the rollback ends, ProtectionPolicy "+in.protectionName()+" protects all resources.",
 		func(ctx context.Context) error {
 			if err := in.protectAll(ctx, c); err != nil {
 				return err

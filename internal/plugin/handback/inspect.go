@@ -130,9 +130,9 @@ func (in *inspection) add(severity Severity, check, subject, message, remedy str
 	in.plan.Findings = append(in.plan.Findings, Finding{Severity: severity, Check: check, Object: subject, Message: message, Remedy: remedy})
 }
 
-func (in *inspection) prepare(check string, c composite, message, undo string, apply func(context.Context) error) {
+func (in *inspection) prepare(check string, c composite, detail, message, undo string, apply func(context.Context) error) {
 	in.plan.Findings = append(in.plan.Findings, Finding{
-		Severity: Preparation, Check: check, Object: c.String(), Message: message, Remedy: undo, xr: c.object, apply: apply,
+		Severity: Preparation, Check: check, Object: c.String(), Detail: detail, Message: message, Remedy: undo, xr: c.object, apply: apply,
 	})
 }
 

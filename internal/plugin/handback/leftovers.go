@@ -20,9 +20,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
+// CheckUnlisted is the Check of a leftover that names a kind which could not be listed.
+const CheckUnlisted = "Unlisted"
+
 // Leftovers returns a Warning for each XR, claim and managed resource that is pinned, detached or set to
-// orphan since a rollback. It only reads, needs neither engine, and reads no Secrets. A kind of managed
-// resource that it cannot list is a Warning too, and any other failure is an error.
+// orphan since a rollback, and for both managed resources of a duplicated external resource. It only reads,
+// needs neither engine, and reads no Secrets. A kind of managed resource that it cannot list is a Warning
+// too, and any other failure is an error.
 func Leftovers(ctx context.Context, clients Clients, options Options) (Plan, error) {
 	in := &inspection{Clients: clients, Options: options}
 	if err := in.load(ctx); err != nil {
@@ -33,6 +37,7 @@ func Leftovers(ctx context.Context, clients Clients, options Options) (Plan, err
 		return Plan{}, err
 	}
 	var pinned []composite
+	xrs := map[types.UID]composite{}
 	for i := range in.xrds {
 		composites, claims, err := in.instances(ctx, &in.xrds[i])
 		if err != nil {
@@ -40,17 +45,24 @@ func Leftovers(ctx context.Context, clients Clients, options Options) (Plan, err
 		}
 		all = append(all, claims...)
 		for _, c := range composites {
-			if all = append(all, c.object); c.isPinnedByRollback() {
+			all = append(all, c.object)
+			xrs[c.GetUID()] = c
+			if c.isPinnedByRollback() {
 				pinned = append(pinned, c)
 			}
 		}
 	}
 	owned := newForest(all)
 	for _, c := range pinned {
-		in.add(Warning, "Pinned", c.String(), "A rollback has pinned it, so it follows no change of its Composition.", in.howToUnpin(c, protectedData(owned.tree(c.object))))
+		in.leave("Pinned", c.object, c.pinDetail(protectedData(owned.tree(c.object))),
+			"A rollback has pinned it, so it follows no change of its Composition.", in.howToUnpin(c))
 	}
-	in.reportResources(all, owned)
+	in.reportResources(all, owned, findUnused(all, owned, xrs))
 	return in.plan, nil
+}
+
+func (in *inspection) leave(check string, o object, detail, message, remedy string) {
+	in.plan.Findings = append(in.plan.Findings, Finding{Severity: Warning, Check: check, Object: o.String(), Detail: detail, Message: message, Remedy: remedy})
 }
 
 // listManaged returns the managed resources of all providers.
@@ -67,7 +79,7 @@ func (in *inspection) listManaged(ctx context.Context) (all []object, _ error) {
 			}
 			found, err := in.list(ctx, schema.FromAPIVersionAndKind(list.GroupVersion, r.Kind).GroupVersion().WithResource(r.Name), metav1.ListOptions{})
 			if err != nil {
-				in.add(Warning, "Unlisted", r.Kind+" of "+list.GroupVersion, fmt.Sprintf("This list may lack objects of that kind: %v.", err),
+				in.add(Warning, CheckUnlisted, r.Kind+" of "+list.GroupVersion, fmt.Sprintf("This list may lack objects of that kind: %v.", err),
 					"Resolve the error, and run kubectl crosswatch check before you delete a detached resource.")
 			}
 			all = append(all, found...)
@@ -122,45 +134,117 @@ func protectedData(tree []object) string {
 	return event.JoinNames(names, maxNamed)
 }
 
-func (in *inspection) reportResources(all []object, owned forest) {
-	detached, byExternal := sets.New[types.UID](), map[string][]object{}
+func (o object) wasDetached() bool { return o.GetAnnotations()[v1.AnnotationDetached] != "" }
+
+func (o object) isDetached() bool { return o.wasDetached() && metav1.GetControllerOf(o) == nil }
+
+func (o object) isOrphanedByRollback() bool {
+	return protect.Orphans(o.Unstructured) && slices.Contains(o.policyManagers(), fieldManager)
+}
+
+func (o object) destroys() bool {
+	return protect.IsManaged(o.Unstructured) && !protect.Orphans(o.Unstructured)
+}
+
+// findUnused returns the objects that are detached or that their XR no longer references, and those below
+// them. Of two references with one resource name, Crossplane drops the first and leaves its object.
+func findUnused(all []object, owned forest, xrs map[types.UID]composite) sets.Set[types.UID] {
+	tops := slices.DeleteFunc(slices.Clone(all), func(o object) bool { return !o.isDetached() })
+	for uid, c := range xrs {
+		refs := c.xr().ResourceRefs()
+		for _, o := range owned[uid] {
+			if !slices.ContainsFunc(refs, c.refersTo(o)) {
+				tops = append(tops, o)
+			}
+		}
+	}
+	unused := sets.New[types.UID]()
+	for _, top := range tops {
+		for _, o := range owned.tree(top) {
+			unused.Insert(o.GetUID())
+		}
+	}
+	return unused
+}
+
+// findTwins maps managed resources to another one with the same external resource. It omits a pair that is
+// in use and that no rollback has touched, such as a resource and its observer.
+func findTwins(all []object, unused sets.Set[types.UID]) map[types.UID]object {
+	byExternal := map[string][]object{}
 	for _, o := range all {
 		if identity := protect.ExternalIdentity(o.Unstructured); identity != "" {
 			byExternal[identity] = append(byExternal[identity], o)
 		}
-		if o.GetAnnotations()[v1.AnnotationDetached] == "" || metav1.GetControllerOf(o) != nil {
+	}
+	twins := map[types.UID]object{}
+	for _, o := range all {
+		if !unused.Has(o.GetUID()) && !o.wasDetached() && !o.isOrphanedByRollback() {
 			continue
 		}
-		in.add(Warning, "Detached", o.String(), "It was detached from its XR, and stays until you delete it.", "Attach it again or delete it. "+afterRollback)
-		for _, member := range owned.tree(o) {
-			detached.Insert(member.GetUID())
+		external := protect.ExternalOf(o.Unstructured)
+		for _, other := range byExternal[external.Identity] {
+			if other.GetUID() != o.GetUID() && external.MayBe(protect.ExternalOf(other.Unstructured)) {
+				twins[o.GetUID()] = other
+				twins[other.GetUID()] = o
+			}
 		}
 	}
+	return twins
+}
+
+// reportResources gives each object at most one instruction. The one for a shared external resource takes
+// precedence, because the others would destroy it.
+func (in *inspection) reportResources(all []object, owned forest, unused sets.Set[types.UID]) {
+	const (
+		shared = "Two managed resources have the same external resource."
+		guide  = ` See "After a rollback" in docs/migrate/rollback-checks.md.`
+	)
+	twins := findTwins(all, unused)
 	for _, o := range all {
-		same := byExternal[protect.ExternalIdentity(o.Unstructured)]
-		twin := slices.IndexFunc(same, func(other object) bool {
-			return other.GetUID() != o.GetUID() && protect.ExternalOf(o.Unstructured).MayBe(protect.ExternalOf(other.Unstructured))
-		})
+		tree := []object{o}
+		if unused.Has(o.GetUID()) {
+			tree = owned.tree(o)
+		}
+		var sharing []string
+		for _, member := range tree {
+			if twin, ok := twins[member.GetUID()]; ok {
+				sharing = append(sharing, twin.String())
+			}
+		}
+		detail := "It shares an external resource with " + event.JoinNames(sharing, maxNamed) + "."
 		switch {
-		case twin >= 0 && detached.Has(o.GetUID()):
-			in.add(Warning, "Shared", o.String(), fmt.Sprintf("It has the same external resource as %s.", same[twin]), howToRemoveTwin(o))
-		case protect.Orphans(o.Unstructured) && slices.Contains(o.policyManagers(), fieldManager):
-			in.add(Warning, "Orphaning", o.String(),
-				"A rollback has set it to orphan. Its provider may apply no changes, and deleting it neither destroys data nor revokes access.",
-				"Restore its policies to manage or destroy its external resource. "+afterRollback)
+		case len(sharing) > 0 && unused.Has(o.GetUID()):
+			in.leave("Shared", o, detail, shared, howToRemoveTwin(tree, unused))
+		case len(sharing) > 0:
+			in.leave("Shared", o, detail, shared, "Keep it, because it is in use. Deleting either one DESTROYS the external resource, unless that one is set to orphan.")
+		case o.isDetached() && slices.ContainsFunc(tree, object.destroys):
+			in.leave("Detached", o, "", "It was detached from its XR, and deleting it DESTROYS its external resources.", "Attach it again, unless you want that."+guide)
+		case o.isDetached():
+			in.leave("Detached", o, "", "It was detached from its XR. Its provider may apply no changes, and deleting it revokes no access.", "Attach it again if you need it."+guide)
+		case o.isOrphanedByRollback():
+			in.leave("Orphaning", o, "", "A rollback has set it to orphan. Its provider may apply no changes, and deleting it neither destroys data nor revokes access.",
+				"Restore its policies to manage or destroy its external resource."+guide)
 		}
 	}
 }
 
-const afterRollback = `See "After a rollback" in docs/migrate/rollback-checks.md.`
-
-func howToRemoveTwin(o object) string {
-	switch owner := metav1.GetControllerOf(o); {
-	case protect.Orphans(o.Unstructured):
-		return "It is set to orphan, so deleting it leaves the external resource. Do not restore its policies."
-	case owner != nil:
-		return fmt.Sprintf("Deleting it or its XR would DESTROY that external resource. Pause %s %s, set this object to orphan, "+
-			"and delete that XR before you resume it.", owner.Kind, owner.Name)
+// howToRemoveTwin returns the next step for the top of an unused tree.
+func howToRemoveTwin(tree []object, unused sets.Set[types.UID]) string {
+	const again = ", and run kubectl crosswatch check again."
+	owner := metav1.GetControllerOf(tree[0])
+	isNested := owner != nil && unused.Has(owner.UID)
+	destroys := slices.ContainsFunc(tree, object.destroys)
+	switch {
+	case destroys && len(tree) > 1:
+		return "Do not delete it, which would DESTROY external resources. Pause it, set the managed resources below it to orphan" + again
+	case destroys && isNested:
+		return "Do not delete it, which would DESTROY the external resource. Pause its XR, set this object to orphan" + again
+	case destroys:
+		return "Do not delete it, which would DESTROY the external resource. Set it to orphan" + again
+	case isNested:
+		return "Leave it set to orphan, and follow the instruction for its XR."
+	case len(tree) > 1:
+		return "Do not attach it. Its managed resources orphan, so save any Secrets and volumes below it, delete it, and only then resume what is paused."
 	}
-	return "Deleting it would DESTROY that external resource. Set it to orphan first."
+	return "Do not attach it or restore its policies. It orphans, so save its connection Secret, delete it, and then resume it if it is paused."
 }

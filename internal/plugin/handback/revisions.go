@@ -79,14 +79,30 @@ func (in *inspection) checkRevision(c composite) {
 		in.refuse("Revision", c, message+" A pin would not last, because "+author+" sets the update policy or the revision.",
 			fmt.Sprintf("Set %s: Manual and %s: {name: %s} there, or finish or revert the rollout.", fieldPolicy, fieldRevision, name))
 	default:
-		in.prepare("Revision", c, message+" The rollback pins it to its revision.", in.howToUnpin(c, c.xr().Records().ProtectedData.String()), c.pin)
+		in.prepare("Revision", c, c.pinDetail(c.xr().Records().ProtectedData.String()), fmt.Sprintf("The rollback pins it to revision %q.", name), in.howToUnpin(c), c.pin)
 	}
 }
 
+// pinDetail names the claim that has the XR's pin, and the protected data that the pin keeps.
+func (c composite) pinDetail(data string) string {
+	var sentences []string
+	if c.claim != nil {
+		sentences = append(sentences, fmt.Sprintf("Its claim is %s.", c.claim))
+	}
+	if data != "" {
+		sentences = append(sentences, "It has data in "+data+".")
+	}
+	return strings.Join(sentences, " ")
+}
+
 // howToUnpin says what must be published before a pin is removed. A Composition can be right while the
-// newest revision of the XR's channel is not. data names the XR's protected resources, if any.
-func (in *inspection) howToUnpin(c composite, data string) string {
-	unpin := fmt.Sprintf("set %s of %s to Automatic.", strings.Join(c.pathOf(fieldPolicy), "."), c.selectors()[0])
+// newest revision of the XR's channel is not.
+func (in *inspection) howToUnpin(c composite) string {
+	field := strings.Join(c.pathOf(fieldPolicy), ".")
+	if c.claim != nil {
+		field += " of its claim"
+	}
+	unpin := "set " + field + " to Automatic."
 	selected := in.moveByCrossplane(c, v1.UpdateAutomatic)
 	if selected == nil {
 		return "The newest revision that it selects equals its own. To unpin it, " + unpin
@@ -95,11 +111,8 @@ func (in *inspection) howToUnpin(c composite, data string) string {
 	if selector := c.xr().CompositionRevisionSelector(); len(selector) > 0 {
 		publish += " with the labels " + labels.Set(selector).String()
 	}
-	if data != "" {
-		data = ", which can include " + data
-	}
-	return fmt.Sprintf("Do not unpin it yet: Crossplane would select revision %q, and delete what that omits%s. "+
-		"Unless you want that revision, first publish a correct %s. Then %s", selected.Name, data, publish, unpin)
+	return fmt.Sprintf("Do not unpin it yet: Crossplane would select revision %q, and delete what that omits. "+
+		"Unless you want that revision, first publish a correct %s. Then %s", selected.Name, publish, unpin)
 }
 
 // selectors returns the objects whose specs select the revision. A claim overwrites its XR, so it is first.

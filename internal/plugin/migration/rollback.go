@@ -72,6 +72,8 @@ type rollback struct {
 	*migration
 
 	clients handback.Clients
+	// shown holds the findings that this run has printed.
+	shown sets.Set[string]
 }
 
 // Rollback checks each XR, and plans the return to Crossplane. It changes nothing. If the rollback
@@ -81,7 +83,7 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 	if err != nil {
 		return Plan{}, err
 	}
-	r := &rollback{migration: m}
+	r := &rollback{migration: m, shown: sets.New[string]()}
 	if r.clients, err = handback.NewClients(cfg); err != nil {
 		return Plan{}, err
 	}
@@ -345,9 +347,22 @@ func (r *rollback) features() handback.Options {
 	}
 }
 
+// show prints the findings that are new, because a rollback inspects the cluster several times.
+func (r *rollback) show(plan handback.Plan) {
+	var unseen handback.Plan
+	for _, f := range plan.Findings {
+		if key := fmt.Sprint(f.Severity, f.Object, f.Detail, f.Message); !r.shown.Has(key) {
+			r.shown.Insert(key)
+			unseen.Findings = append(unseen.Findings, f)
+		}
+	}
+	unseen.Print(r.Out)
+}
+
 func (r *rollback) inspect(ctx context.Context, operatorRuns bool) error {
 	plan, err := handback.Inspect(ctx, r.clients, r.features())
-	if plan.Print(r.Out); err == nil && len(plan.Blockers()) > 0 {
+	r.show(plan)
+	if err == nil && len(plan.Blockers()) > 0 {
 		return handback.ErrBlocked
 	}
 	if err == nil && !operatorRuns && r.needsOperator(plan) {
@@ -402,7 +417,7 @@ func (r *rollback) handBack(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	handback.Plan{Findings: slices.Concat(plan.Preparations(), plan.Blockers())}.Print(r.Out)
+	r.show(plan)
 	if r.needsOperator(plan) {
 		return r.withRestartHint(ctx, errNeedsOperator)
 	}

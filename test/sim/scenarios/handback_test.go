@@ -107,7 +107,7 @@ func (env *handbackEnv) waitFindings(want ...string) (plan handback.Plan) {
 	return plan
 }
 
-// waitLeftovers waits for one leftover of this test for each "<check>: <start of the remedy>", in order.
+// waitLeftovers waits for one leftover of this test for each "<check>: <start of the remedy>", in alphabetical order.
 func (env *handbackEnv) waitLeftovers(want ...string) {
 	env.T.Helper()
 	env.Eventually(fmt.Sprintf("the leftovers %q", want), func() (bool, string) {
@@ -115,6 +115,7 @@ func (env *handbackEnv) waitLeftovers(want ...string) {
 		own := slices.DeleteFunc(left.Findings, func(f handback.Finding) bool {
 			return strings.Contains(f.Object, "/") && !strings.Contains(f.Object, " "+env.Namespace+"/")
 		})
+		slices.SortFunc(own, func(a, b handback.Finding) int { return strings.Compare(a.Check+a.Remedy, b.Check+b.Remedy) })
 		return err == nil && slices.EqualFunc(own, want, func(f handback.Finding, start string) bool {
 			return strings.HasPrefix(f.Check+": "+f.Remedy, start)
 		}), fmt.Sprint(own, err)
@@ -260,6 +261,71 @@ func TestHandbackDetachesHeldResourcesAndThoseThatNeedThem(t *testing.T) {
 	})
 }
 
+const setPolicy = `{"spec":{"managementPolicies":[%q]}}`
+
+func TestDuplicateOfAReattachedDatabaseIsReportedWhileBothExist(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "DuplicateStack", v1.ScopeNamespaced)
+		x := env.Start(map[string]any{"old": env.Database("db")}, "db")
+		original := env.Managed("old")
+		refs := xr.New(env.Get(x), false).ResourceRefs()
+		env.Desire(x, map[string]any{"cache": env.Cache("cache")})
+		env.waitFindings("Preparation Held")
+		env.prepare()
+		env.waitLeftovers("Detached")
+		env.Desire(x, map[string]any{"new": env.Database("db")})
+		env.waitLeftovers("Shared: Do not attach", "Shared: Keep")
+		duplicate := env.Managed("new")
+
+		// The user attaches it anyway. Crossplane adopts it, and drops its reference to the duplicate.
+		env.MergePatch(x, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
+		env.WaitPaused(x)
+		framework.Update(env.Env, x, func(u *unstructured.Unstructured) { xr.New(u, false).SetResourceRefs(refs) })
+		framework.Update(env.Env, original, func(u *unstructured.Unstructured) { u.SetOwnerReferences(duplicate.GetOwnerReferences()) })
+		env.waitLeftovers("Shared: Do not delete", "Shared: Keep")
+
+		// No trace of the rollback remains.
+		env.MergePatch(original, setPolicy, "*")
+		env.MergePatch(original, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationDetached)
+		env.waitLeftovers("Shared: Do not delete", "Shared: Keep")
+
+		env.MergePatch(duplicate, setPolicy, "Observe")
+		env.waitLeftovers("Shared: Do not attach", "Shared: Keep")
+		env.DeleteWithDependents(duplicate)
+		env.waitLeftovers()
+		env.ExpectData("db")
+		env.Desire(x, map[string]any{"old": env.Database("db")})
+		env.MergePatch(x, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+	})
+}
+
+func TestRollbackPrintsOneInstructionAndOneLineForEachObject(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "PrintedStack", v1.ScopeNamespaced)
+		names := []string{"a", "b", "c", "d", "e", "f"}
+		children := map[string]any{}
+		for _, name := range names {
+			children[name] = env.Composite(name, map[string]any{"db": env.Database(name), "cache": env.Cache(name + "-cache")}).Object
+		}
+		env.Start(children, names...)
+		expectLines := func(plan handback.Plan) {
+			t.Helper()
+			var text strings.Builder
+			plan.Findings = slices.DeleteFunc(plan.Findings, func(f handback.Finding) bool { return !strings.Contains(f.Object, " "+env.Namespace+"/") })
+			plan.Print(&text)
+			if strings.Count(text.String(), "\n") != 2+len(names) {
+				t.Errorf("want a heading, an instruction and %d objects, got:\n%s", len(names), &text)
+			}
+		}
+		env.Omit("db")
+		expectLines(env.waitFindings(slices.Repeat([]string{"Preparation Held"}, len(names))...))
+		env.prepare()
+		left, err := handback.Leftovers(t.Context(), env.clients, env.options)
+		env.Must(err)
+		expectLines(left)
+	})
+}
+
 func TestDeletingADetachedLeftoverKeepsTheLiveDatabase(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := newHandbackEnv(t, "LeftoverStack", v1.ScopeNamespaced)
@@ -274,11 +340,14 @@ func TestDeletingADetachedLeftoverKeepsTheLiveDatabase(t *testing.T) {
 		env.waitFindings("Preparation Held", "Preparation Held")
 		env.prepare()
 		env.Settle()
-		env.waitLeftovers("Detached", "Detached", "Orphaning", "Orphaning")
+		env.waitLeftovers("Detached", "Detached", "Orphaning")
 
 		// The revert generates other names, so it composes a second object for each database.
 		env.Desire(x, named("new"))
-		env.waitLeftovers("Detached", "Detached", "Shared: It is set to orphan", "Shared: It is set to orphan")
+		env.waitLeftovers("Shared: Do not attach", "Shared: Do not attach", "Shared: Keep", "Shared: Keep", "Shared: Leave")
+		env.MergePatch(leftovers[2], setPolicy, "*")
+		env.waitLeftovers("Shared: Do not attach", "Shared: Do not delete", "Shared: Do not delete", "Shared: Keep", "Shared: Keep")
+		env.MergePatch(leftovers[2], setPolicy, "Observe")
 		env.DeleteWithDependents(leftovers[0])
 		env.Must(env.DeleteConfirmed(leftovers[1], client.PropagationPolicy(metav1.DeletePropagationForeground)))
 		env.MergePatch(leftovers[1], `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
