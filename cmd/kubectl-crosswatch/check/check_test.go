@@ -197,6 +197,27 @@ func TestTakeoverReportsOnlySettingsThatItDoesNotCarryOver(t *testing.T) {
 	}
 }
 
+func TestTakeoverOmitsNotesButNoFindingAboutData(t *testing.T) {
+	output := func(files ...string) (string, error) {
+		var out bytes.Buffer
+		cmd := ForTakeover(cli.NewOptions(genericiooptions.IOStreams{Out: &out}), &corev1.PodSpec{Containers: []corev1.Container{{}}})
+		cmd.SilenceErrors, cmd.SilenceUsage = true, true
+		cmd.SetArgs([]string{"--kubeconfig", os.DevNull, "--server", fixture{files: files}.serve(t)})
+		err := cmd.ExecuteContext(t.Context())
+		return out.String(), err
+	}
+	out, err := output("healthy")
+	if err != nil || strings.Count(out, "\n") > 10 || !strings.Contains(out, "- Provider storage") {
+		t.Errorf("got error %v, want at most 10 lines that name the unprotected provider:\n%s", err, out)
+	}
+	out, err = output("healthy", "custom-binding", "protected-data")
+	for _, want := range []string{"BLOCKER", "WARNING", "have protected data"} {
+		if err == nil || !strings.Contains(out, want) {
+			t.Errorf("got error %v, want a refusal and %q in:\n%s", err, want, out)
+		}
+	}
+}
+
 func TestCheckListsTheDeletionsThatWillNeedAConfirmation(t *testing.T) {
 	report, err := preflight.Run(t.Context(), &rest.Config{Host: fixture{files: []string{"healthy", "protected-data"}}.serve(t)}, preflight.Options{})
 	if err != nil {

@@ -30,12 +30,20 @@ func (c *command) printReport(r *preflight.Report) error {
 		return cli.PrintStructured(c.Out, c.output, r)
 	}
 	var b strings.Builder
+	notes := 0
 	for _, f := range r.Findings {
+		if c.preflight.Successor != nil && f.IsNote() {
+			notes++
+			continue
+		}
 		c.printFinding(&b, f)
 	}
 	fmt.Fprintf(&b, "Crossplane: %s, namespace: %s, XRs checked: %d\n", cmp.Or(r.CrossplaneVersion, "unknown"), cmp.Or(r.CrossplaneNamespace, "unknown"), r.XRs)
 	fmt.Fprintf(&b, "Blockers: %d, warnings: %d, unknown: %d, info: %d, ignored: %d\n",
 		r.Count(preflight.Blocker), r.Count(preflight.Warning), r.Count(preflight.Unknown), r.Count(preflight.Info), r.Ignored)
+	if notes > 0 {
+		fmt.Fprintf(&b, "Notes that are not shown: %d. To read them, run: kubectl crosswatch check\n", notes)
+	}
 	if !r.Complete {
 		b.WriteString("Some checks were skipped, so blockers may be missing.\n")
 	}
@@ -49,7 +57,11 @@ func (c *command) printFinding(b *strings.Builder, f preflight.Finding) {
 	wrap(b, len(severity), "  ", fmt.Sprintf("[%s] %s", f.Check, f.Message))
 	for i, object := range f.Objects {
 		if i == maxObjects && c.output != "wide" {
-			fmt.Fprintf(b, "  - and %d more (use -o wide)\n", len(f.Objects)-i)
+			hint := "-o wide"
+			if c.preflight.Successor != nil {
+				hint = "kubectl crosswatch check " + hint
+			}
+			fmt.Fprintf(b, "  - and %d more (use %s)\n", len(f.Objects)-i, hint)
 			break
 		}
 		fmt.Fprintln(b, "  -", cli.SingleLine(object))

@@ -75,7 +75,7 @@ first pins or detaches what Crossplane would change or delete, or else refuses.`
 		Example: `  kubectl crosswatch migrate rollback --dry-run
 
   # On a cluster that never ran Crossplane.
-  kubectl crosswatch migrate rollback --chart crossplane-2.4.0.tgz`,
+  kubectl crosswatch migrate rollback --chart crossplane-2.3.4.tgz`,
 	})
 	rollback.Flags().StringSliceVar(&c.ignore, "ignore", nil, "Checks whose blockers you accept, such as NotSynced. Crossplane may then DELETE resources.")
 	cmd := &cobra.Command{Use: "migrate", Short: "Replace Crossplane with Crosswatch, or return to Crossplane"}
@@ -120,9 +120,12 @@ func (c *command) run(ctx context.Context, makePlan planner) error {
 		return err
 	}
 	if len(plan.Steps) > 0 {
-		fmt.Fprintf(c.Out, "\nPlan for %s:\n", cfg.Host)
-		for i, step := range plan.Steps {
-			fmt.Fprintf(c.Out, "%3d. %s\n", i+1, step.Description)
+		fmt.Fprintf(c.Out, "\nReady to migrate %s:\n", cfg.Host)
+		// Without a question to answer, the progress shows the steps.
+		if c.dryRun || !c.yes {
+			for i, step := range plan.Steps {
+				fmt.Fprintf(c.Out, "%3d. %s\n", i+1, step.Description)
+			}
 		}
 		if c.dryRun {
 			if plan.ByCommit {
@@ -198,7 +201,7 @@ func (c *command) check(ctx context.Context, namespace string, operator *corev1.
 		return fmt.Errorf("the check did not pass (%w): resolve its blockers, or accept them with --ignore=CHECK", err)
 	}
 	fmt.Fprintln(c.Out, "Rehearsing the takeover.")
-	cmd := rehearse.NewCommand(c.Options)
+	cmd := rehearse.ForTakeover(c.Options)
 	if err := runCommand(ctx, cmd, append(sharedArgs(cmd, operatorArgs), where, "--ignore="+strings.Join(objects, ","))...); err != nil {
 		return fmt.Errorf("the rehearsal did not pass (%w): resolve its failures and changes, or accept those of an XR with --ignore=KIND/NAMESPACE/NAME", err)
 	}

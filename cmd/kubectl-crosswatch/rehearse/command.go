@@ -40,7 +40,13 @@ type command struct {
 }
 
 // NewCommand returns the rehearse command.
-func NewCommand(o *cli.Options) *cobra.Command {
+func NewCommand(o *cli.Options) *cobra.Command { return newCommand(o, false) }
+
+// ForTakeover is like NewCommand, but omits the resources that become protected, because the takeover's
+// check has listed their XRs.
+func ForTakeover(o *cli.Options) *cobra.Command { return newCommand(o, true) }
+
+func newCommand(o *cli.Options, omitProtected bool) *cobra.Command {
 	c, printer := &command{Options: o, operator: standalone.DefaultOptions()}, &diff.Printer{Options: o}
 	cmd := &cobra.Command{
 		Use:   "rehearse",
@@ -64,7 +70,13 @@ func NewCommand(o *cli.Options) *cobra.Command {
 				return err
 			}
 			return printer.Rehearse(cmd.Context(), func(ctx context.Context, progress preview.Progress) (preview.Result, error) {
-				return standalone.Rehearse(ctx, cfg, c.operator, progress)
+				result, err := standalone.Rehearse(ctx, cfg, c.operator, progress)
+				if omitProtected {
+					for i := range result.XRs {
+						result.XRs[i].Protected = nil
+					}
+				}
+				return result, err
 			})
 		},
 	}

@@ -73,6 +73,14 @@ type Problem struct {
 	Fix string `json:"fix"`
 }
 
+// IsNote reports whether the problem needs no decision before a takeover, and does not concern protected data.
+func (p Problem) IsNote() bool {
+	if p.Severity == Info {
+		return p.Check != checkProtection
+	}
+	return p.Check == checkRunTime || p.Check == checkTTL // Every cluster has these.
+}
+
 // A Finding is a problem and the objects that have it.
 type Finding struct {
 	Problem
