@@ -38,6 +38,9 @@ func TestConformance(t *testing.T) {
 
 func runConformance(t *testing.T, e engine) {
 	options := conformance.Options{Function: "function-scripted", Prefix: map[engine]string{crossplane: "p", crosswatch: "w"}[e] + runID, Timeout: waitTimeout}
+	if e == crossplane {
+		options.PollInterval = 30 * time.Second // Version 2.3 watches neither required resources nor credentials.
+	}
 	suite, err := conformance.New(adminConfig, options)
 	must(t, err)
 	must(t, suite.InstallFunction(t.Context(), os.Getenv("REGISTRY"), "bin/function-scripted"))

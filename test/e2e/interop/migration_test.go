@@ -45,7 +45,7 @@ func TestTakeOverRollBackAndTakeOverAgain(t *testing.T) {
 	p.apply("app.yaml", "CHANNEL", "alpha")
 	p.createInstances("rollback")
 
-	p.takeOver(func() { run(t, takeoverCommand) })
+	p.takeOver(func() { runBriefly(t, takeoverCommand) })
 	p.checkUsages("crossplane", "crosswatch", "rollback")
 	p.removeSetting("c", "crossplane-automatic", "crosswatch-automatic", "rollback-automatic")
 }
@@ -85,7 +85,7 @@ func (p *platform) workUnderCrosswatch() {
 	apply(p.t, p.expand("---\n{apiVersion: crosswatch.io/v1alpha1, kind: ProtectionPolicy, metadata: {name: RUN}, spec: {protect: [{resourceName: extra}]}}"))
 	p.apply("app.yaml", "CHANNEL", "beta")
 	// The rollback's dry run must reveal the deletions that Crossplane would carry out.
-	p.waitFor(rollbackCommand+" --dry-run", `\[Held\] App RUN/crosswatch-automatic`)
+	p.waitFor(rollbackCommand+" --dry-run", finding("Held", "App RUN/crosswatch-automatic"))
 	p.run("kubectl delete protectionpolicy/RUN && kubectl crosswatch prune -n RUN --yes")
 	p.waitFor("kubectl get -n RUN configmaps -o name | grep -e -extra | cut -d/ -f2 | xargs",
 		"^crossplane-manual-extra crossplane-selector-extra crosswatch-manual-extra crosswatch-selector-extra$")

@@ -9,6 +9,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	imagev1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
 // interrupt runs a command until it starts a step, and then kills it with its children.
@@ -19,6 +25,19 @@ func interrupt(t *testing.T, command, step string) {
 		kill -KILL -- -$!; cat progress.log`, command, step))
 	run(t, "kubectl get -n kube-system configmap/crosswatch-migration")
 }
+
+// runBriefly runs a migration, whose output must fit on a screen. How long it waits does not count.
+func runBriefly(t *testing.T, command string) {
+	t.Helper()
+	const limit = 35
+	out := run(t, command)
+	if lines := 1 + strings.Count(out, "\n") - strings.Count(out, "  Waiting: "); lines > limit {
+		t.Errorf("the migration printed %d lines, want at most %d", lines, limit)
+	}
+}
+
+// finding returns the pattern of an object that a rollback lists under a check.
+func finding(check, object string) string { return `\[` + check + `\].*(\n  .*)*\n  - ` + object }
 
 // The ConfigMap NAME-extra stands for the database of an App.
 func TestRollBackDuringAHaltedRolloutWithAHeldDatabase(t *testing.T) {
@@ -49,12 +68,12 @@ func TestRollBackDuringAHaltedRolloutWithAHeldDatabase(t *testing.T) {
 	}
 
 	p.keep("the dry run", func() {
-		p.waitFor(rollbackCommand+" --dry-run", `Preparation \[Revision\] App RUN/one-automatic`)
-		p.waitFor(rollbackCommand+" --dry-run", `Preparation \[Held\] App RUN/one-manual`)
+		p.waitFor(rollbackCommand+" --dry-run", "Preparation "+finding("Revision", "App RUN/one-automatic"))
+		p.waitFor(rollbackCommand+" --dry-run", "Preparation "+finding("Held", "App RUN/one-manual"))
 	})
 	want := p.snapshot()
 	want["App one-automatic"]["compositionUpdatePolicy"] = "Manual"
-	run(t, rollbackCommand)
+	runBriefly(t, rollbackCommand)
 	p.expect("the rollback", want)
 	p.checkNoLeftovers()
 
@@ -80,7 +99,7 @@ func TestRollBackAClusterThatBeganOnCrosswatch(t *testing.T) {
 	p.createInstances("crossplane")
 }
 
-// Each change to the spec creates a revision with the same CRDs.
+// Each version has the same CRDs, and another digest, from which Crossplane 2.3 derives its revision.
 func TestCrossplaneUpgradesAProviderThatCrosswatchUpgraded(t *testing.T) {
 	use(t, crosswatch)
 	p := newPlatform(t, "u"+runID)
@@ -88,8 +107,15 @@ func TestCrossplaneUpgradesAProviderThatCrosswatchUpgraded(t *testing.T) {
 	p.apply("app.yaml", "CHANNEL", "stable")
 	p.createInstances("one")
 	const provider = "providers.pkg.crossplane.io/provider-nop"
-	upgrade := func(spec string) {
+	installed, err := name.ParseReference(run(t, "kubectl get "+provider+" -o jsonpath='{.spec.package}'"))
+	must(t, err)
+	node := imagev1.Platform{OS: "linux", Architecture: run(t, "kubectl get nodes -o jsonpath='{.items[0].status.nodeInfo.architecture}'")}
+	image, err := remote.Image(installed, remote.WithContext(t.Context()), remote.WithPlatform(node), remote.WithAuthFromKeychain(authn.DefaultKeychain))
+	must(t, err)
+	upgrade := func(version string) {
 		t.Helper()
+		next := mutate.Annotations(image, map[string]string{"example.org/version": p.id + version}).(imagev1.Image)
+		spec := fmt.Sprintf("{package: %q}", p.push("provider-nop:"+version, next))
 		previous := strings.TrimSpace(run(t, "kubectl get "+provider+" -o jsonpath='{.status.currentRevision}'"))
 		run(t, "kubectl patch "+provider+" --type=merge -p 'spec: "+spec+"'")
 		waitForOutput(t, `current=$(kubectl get `+provider+` -o jsonpath='{.status.currentRevision}')
@@ -101,9 +127,9 @@ func TestCrossplaneUpgradesAProviderThatCrosswatchUpgraded(t *testing.T) {
 	resources := "kubectl get nopresources -o jsonpath='{.items[*].metadata.uid}'"
 	before := run(t, resources)
 
-	upgrade("{ignoreCrossplaneConstraints: true}")
+	upgrade("v1.0.0")
 	use(t, crossplane)
-	upgrade("{ignoreCrossplaneConstraints: false}")
+	upgrade("v2.0.0")
 	if after := run(t, resources); before == "" || after != before {
 		t.Errorf("the managed resources have the UIDs %q, want %q", after, before)
 	}

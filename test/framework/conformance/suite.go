@@ -37,6 +37,8 @@ type Options struct {
 	Prefix string
 	// Timeout limits each assertion. The garbage collector needs up to 30s to discover a new kind.
 	Timeout time.Duration
+	// PollInterval, if set, annotates the XR of each case, for an engine that does not watch what functions require.
+	PollInterval time.Duration
 }
 
 // Suite runs cases with cluster-admin permissions. It is safe for concurrent use.
@@ -146,7 +148,11 @@ func (r *caseRunner) compose(ctx context.Context, one Case) error {
 		metadata["namespace"] = r.namespace
 	}
 	r.xr = object{"apiVersion": group + "/v1", "kind": kind, "metadata": metadata}
-	return r.apply(ctx, merged(merged(r.xr, object{"spec": crossplaneFields}), one.XR))
+	defaults := object{"spec": crossplaneFields}
+	if interval := r.options.PollInterval; interval > 0 {
+		defaults["metadata"] = object{"annotations": object{"crossplane.io/poll-interval": interval.String()}}
+	}
+	return r.apply(ctx, merged(merged(r.xr, defaults), one.XR))
 }
 
 // steps builds a pipeline that calls the scripted function. The "step" key of an input is merged

@@ -144,10 +144,11 @@ then:
 steps:
 - when:
   - merge: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID, namespace: NAMESPACE, finalizers: [example.org/hold]}}
-  - pipeline: [{}]
+  - pipeline: [{status: {note: omitted}}]
   then:
   - object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID, namespace: NAMESPACE, deletionTimestamp: ~any}}
-  - xr: {spec: {crossplane: {resourceRefs: [{kind: Widget, name: inner-ID}]}}}
+  # The note shows that the reconcile has already written the references.
+  - xr: {status: {note: omitted}, spec: {crossplane: {resourceRefs: [{kind: Widget, name: inner-ID}]}}}
 - when:
   - merge: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID, namespace: NAMESPACE, finalizers: null}}
   then:
