@@ -60,7 +60,7 @@ func TestRehearsal(t *testing.T) {
 		must(t, err)
 	}
 	before := snapshot()
-	run(t, "kubectl crosswatch rehearse --compact || true") // The log shows what a user would see.
+	run(t, "kubectl crosswatch rehearse || true") // The log shows what a user would see.
 	report := rehearseNamespace(t, ns)
 	failures := report.Failures()
 	if len(failures) != 2 || !strings.Contains(failures["spy"], "requirableFrom: Cluster") || !strings.Contains(failures["limited"], "resources: [limitranges]") {

@@ -7,6 +7,7 @@ package interop
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -109,7 +110,7 @@ func TestCrossplaneUpgradesAProviderThatCrosswatchUpgraded(t *testing.T) {
 	const provider = "providers.pkg.crossplane.io/provider-nop"
 	installed, err := name.ParseReference(run(t, "kubectl get "+provider+" -o jsonpath='{.spec.package}'"))
 	must(t, err)
-	node := imagev1.Platform{OS: "linux", Architecture: run(t, "kubectl get nodes -o jsonpath='{.items[0].status.nodeInfo.architecture}'")}
+	node := imagev1.Platform{OS: "linux", Architecture: runtime.GOARCH} // As for the scripted function.
 	image, err := remote.Image(installed, remote.WithContext(t.Context()), remote.WithPlatform(node), remote.WithAuthFromKeychain(authn.DefaultKeychain))
 	must(t, err)
 	upgrade := func(version string) {
