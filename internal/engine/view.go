@@ -55,11 +55,6 @@ func (v *View) Depend(composed dependency.Reference) (*store.Informer, error) {
 	return informer, nil
 }
 
-// Probe is the same as Reconcile.Probe.
-func (v *View) Probe(ctx context.Context, ref dependency.Reference, checkAccess bool) (version string, err error) {
-	return v.engine.watches.Probe(ctx, ref, checkAccess)
-}
-
 // ControlledBy is the same as Reconcile.ControlledBy.
 func (v *View) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 	return controlledBy(v.SyncedInformers(), owner)

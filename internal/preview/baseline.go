@@ -7,28 +7,42 @@ import (
 	"context"
 	"maps"
 	"reflect"
-	"sync"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// A baseline previews single XRs and claims without the proposal. It is safe for concurrent use once track
-// has returned.
+// A baseline previews single XRs and claims without the proposal. It is safe for concurrent use,
+// except during a call of track.
 type baseline struct {
 	// session has no proposal.
 	session *session
-	// trackers has the dependencies that track has found, by the kind of the XR or claim.
+	// trackers has the dependencies that were found so far, by the kind of the XR or claim.
 	trackers map[schema.GroupKind]*dependency.Tracker
-	// settled has the XRs and claims for which track has found no write. secrets has the Secrets that they all read.
-	settled sync.Map
+	// tracked has the outcomes of track, and secrets the Secrets that those XRs read.
+	tracked map[objectKey]outcome
 	secrets redact.Redactor
+	// cohorts has the XRs of each revision, if only a sample of them was tracked.
+	cohorts [][]objectKey
+}
+
+// An outcome is what an XR or claim does without the proposal.
+type outcome struct {
+	writes   overlay
+	warnings []string
+	// required has the kinds that the pipeline requires.
+	required sets.Set[schema.GroupKind]
+	// err is the error of the preview, and failsInCluster tells whether the stored object reports one.
+	err            error
+	failsInCluster bool
+	// stopped is true if the XR is paused, or fails before it has read all of its inputs.
+	stopped bool
 }
 
 // newBaseline must precede propose, which modifies the session's kinds.
@@ -39,79 +53,76 @@ func newBaseline(s *session) *baseline {
 	for kind, k := range s.kinds {
 		b.session.kinds[kind], b.trackers[kind] = new(*k), dependency.NewTracker()
 	}
+	b.tracked = map[objectKey]outcome{}
 	return b
 }
 
-// track finds the dependencies of all XRs and claims. It returns those whose dependencies remain unknown, because
-// they fail only in the preview.
-func (b *baseline) track(ctx context.Context, progress Progress) (untracked []objectKey, _ error) {
-	var keys []objectKey
-	for kind, k := range b.session.kinds {
-		for _, entry := range k.informer.UnsortedEntries("", nil) {
-			keys = append(keys, objectKey{kind, entry.Key()})
-		}
+// track finds the dependencies of the XRs and claims, unless it has done so before.
+func (b *baseline) track(ctx context.Context, all sets.Set[objectKey], progress Progress) {
+	keys := all.Difference(sets.KeySet(b.tracked)).UnsortedList()
+	if len(keys) == 0 {
+		return
 	}
-	known := make([]bool, len(keys))
+	outcomes := make([]outcome, len(keys))
 	runStage(ctx, "Found the dependencies of", len(keys), progress, func(i int) {
-		key := keys[i]
-		writes, ok := b.preview(ctx, key, b.trackers[key.Kind])
-		known[i] = ok
-		if len(writes) == 0 {
-			b.settled.Store(key, true)
-		}
+		outcomes[i] = b.preview(ctx, keys[i], b.trackers[keys[i].Kind])
 	})
 	for i, key := range keys {
-		if !known[i] {
-			untracked = append(untracked, key)
-		}
+		b.tracked[key] = outcomes[i]
 	}
-	return untracked, ctx.Err()
 }
 
-// preview returns the writes that the XR or claim would make anyway. One that fails in the cluster makes none. ok is
-// false if it fails only in the preview. With a tracker, preview records the dependencies and sends no dry run, so
-// that the user needs no permission to write the objects of unaffected XRs.
-func (b *baseline) preview(ctx context.Context, key objectKey, tracker *dependency.Tracker) (writes overlay, ok bool) {
+// preview reconciles one XR or claim. With a tracker, it records the dependencies and sends no dry run.
+func (b *baseline) preview(ctx context.Context, key objectKey, tracker *dependency.Tracker) outcome {
 	w := &walk{session: b.session, overlay: overlay{}, secrets: &b.secrets}
 	box, err := w.newSandbox(ctx, key)
 	if err != nil || box.Object == nil || ctx.Err() != nil {
-		return nil, err == nil
+		return outcome{err: err}
 	}
 	box.tracker = tracker
 	err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
-	if _, fails := storedFailure(box.Stored); fails {
-		return nil, true
+	maps.DeleteFunc(box.writes, func(key objectKey, c change) bool { return box.isSame(key, c.before, c.after) })
+	o := outcome{writes: box.writes, warnings: box.Warnings, required: sets.New[schema.GroupKind](), err: err}
+	_, o.failsInCluster = storedFailure(box.Stored)
+	failsEarly := err != nil && !box.composed
+	o.stopped = !w.kinds[key.Kind].isClaim && (failsEarly || isPaused(box.Stored))
+	for kind := range box.requiredKinds.Range {
+		o.required.Insert(kind.(schema.GroupKind))
 	}
-	maps.DeleteFunc(box.writes, func(_ objectKey, c change) bool { return reflect.DeepEqual(editable(c.before), editable(c.after)) })
-	return box.writes, err == nil
+	return o
 }
 
-// storedFailure returns the error that an XR or claim reports, if any.
-func storedFailure(obj *unstructured.Unstructured) (message string, fails bool) {
-	synced := (&commonv1.ConditionedStatus{Conditions: xr.Of(obj).Conditions()}).GetCondition(commonv1.TypeSynced)
-	return synced.Message, synced.Reason == commonv1.ReasonReconcileError
+// outcomeOf returns zero for a nil baseline, and for an object that is new.
+func (b *baseline) outcomeOf(ctx context.Context, box *Sandbox) outcome {
+	if b == nil || box.Stored == nil {
+		return outcome{}
+	}
+	if o, ok := b.tracked[box.key]; ok && len(o.writes) == 0 {
+		return o // Dry runs would add nothing.
+	}
+	return b.preview(ctx, box.key, nil)
 }
 
-// dropUnrelated removes the writes that the sandbox's object would also make without the proposal. It keeps all
-// deletions, so that no error of the baseline can hide one. A nil baseline does nothing.
-func (b *baseline) dropUnrelated(ctx context.Context, box *Sandbox) {
-	if b == nil || len(box.writes) == 0 {
-		return
+// dropUnrelated removes the warnings and writes that also occur without the proposal. It keeps all
+// deletions, so that no error of the baseline can hide one.
+func (b *Sandbox) dropUnrelated(before outcome) {
+	b.Warnings = slices.DeleteFunc(b.Warnings, func(warning string) bool { return slices.Contains(before.warnings, warning) })
+	if before.failsInCluster {
+		return // The writes may happen only once the proposal has repaired the XR.
 	}
-	if _, settled := b.settled.Load(box.key); settled {
-		return
-	}
-	anyway, _ := b.preview(ctx, box.key, nil)
-	maps.DeleteFunc(box.writes, func(key objectKey, c change) bool {
-		view := withoutStatus
-		if key == box.key {
-			view = onlyStatus
-		}
-		return c.after != nil && anyway[key].after != nil && reflect.DeepEqual(view(anyway[key].after), view(c.after))
-	})
+	maps.DeleteFunc(b.writes, func(key objectKey, c change) bool { return b.isSame(key, before.writes[key].after, c.after) })
 }
 
-// dependents returns the XRs and claims that track has seen read the object, in any version.
+// isSame reports whether two states of an object exist, and agree in the part that the sandbox writes.
+func (b *Sandbox) isSame(key objectKey, one, other *unstructured.Unstructured) bool {
+	view := withoutStatus
+	if key == b.key {
+		view = onlyStatus
+	}
+	return one != nil && other != nil && reflect.DeepEqual(view(one), view(other))
+}
+
+// dependents returns the XRs and claims that were seen to read the object, in any version.
 func (b *baseline) dependents(obj *unstructured.Unstructured) (keys []objectKey) {
 	for kind, tracker := range b.trackers {
 		for _, gvk := range tracker.GVKs() {
@@ -126,12 +137,16 @@ func (b *baseline) dependents(obj *unstructured.Unstructured) (keys []objectKey)
 	return keys
 }
 
-// track records a dependency if the sandbox has a tracker. The informer is nil if the kind cannot be read.
+// track records a dependency in a diff. The informer is nil if the kind cannot be read.
 func (b *Sandbox) track(ref dependency.Reference, informer *store.Informer) {
 	if informer != nil && !informer.Kind().Namespaced {
 		ref.Namespace = ""
 	}
-	if b.tracker != nil {
-		b.tracker.Require(b.key.NamespacedName, dependency.Requirement{Reference: ref})
+	tracker := b.tracker
+	if b.walk.baseline != nil {
+		tracker = b.walk.baseline.trackers[b.key.Kind] // The proposal can add dependencies.
+	}
+	if tracker != nil {
+		tracker.Require(b.key.NamespacedName, dependency.Requirement{Reference: ref})
 	}
 }

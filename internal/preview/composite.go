@@ -135,6 +135,7 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 		compose = b.composeAsCrossplane
 	}
 	t, err := &r.Trace, compose(ctx, r)
+	b.composed = t.Results.Complete
 	b.rules = t.Observed.Rules
 	b.gracePeriod, b.deletions, b.Warnings = t.Job.GracePeriod, t.Plan.Deletions, append(b.Warnings, report.Warnings(t)...)
 	b.publicNames = t.PublicNames()

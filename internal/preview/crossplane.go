@@ -52,6 +52,11 @@ func (b *Sandbox) composeAsCrossplane(ctx context.Context, r *composer.Request) 
 			if !slices.Contains(t.Plan.Apply, res) {
 				b.recreated = append(b.recreated, res.Object)
 			}
+			c, written := b.writes[keyOf(res.Object)]
+			if old := t.Desired.Draft.Left[res.Name]; written && old != nil {
+				c.leaves = identify(old.Object).String()
+				b.writes[keyOf(res.Object)] = c
+			}
 		}
 	}
 	addSecrets(b.walk.secrets, b.recreated...)

@@ -20,51 +20,20 @@ func (s *Service) Diff(ctx context.Context, request *Request, progress Progress)
 	}
 	current := s.newSession(ctx, xrds.Items, request)
 	defer current.view.Close()
-	for _, k := range current.kinds {
-		informer, err := current.view.Informer(k.gvk)
-		if err != nil {
-			return Result{}, fmt.Errorf("cannot find the XRs that the change affects: %w", err)
-		}
-		k.informer = informer
-	}
+	unlisted := current.listKinds()
 	current.baseline = newBaseline(current)
 	proposals, err := current.propose(ctx)
 	if err != nil {
 		return Result{}, err
 	}
-	trees, err := current.affectedTrees(ctx, progress)
-	if err != nil {
-		return Result{}, err
-	}
+	affected := current.findAffected(ctx, progress)
 	current.addDenials(ctx, proposals)
 	out := current.describeProposals(ctx, proposals)
-	out.XRs = current.previewAll(ctx, trees, progress)
+	results := current.previewAll(ctx, current.treesOf(affected), progress)
+	out.XRs = diffsOf(current.addReactions(ctx, results, progress))
+	current.reportUnlisted(&out, unlisted)
+	current.reportStopped(&out)
 	return out, ctx.Err()
-}
-
-func (s *session) affectedTrees(ctx context.Context, progress Progress) ([]tree, error) {
-	if len(s.proposed) == 0 {
-		return nil, nil
-	}
-	untracked, err := s.baseline.track(ctx, progress)
-	if err != nil {
-		return nil, err
-	}
-	keys := s.affected()
-	if s.mayBeRequired() {
-		keys.Insert(untracked...) // Their previews report why they failed.
-	}
-	return s.treesOf(keys), nil
-}
-
-// mayBeRequired is false if the proposal changes only Compositions and XRDs, whose XRs are known without a tracker.
-func (s *session) mayBeRequired() bool {
-	for key := range s.proposed {
-		if key.Kind.Group != v1.Group || key.Kind.Kind != v1.KindComposition && key.Kind.Kind != v1.KindCompositeResourceDefinition {
-			return true
-		}
-	}
-	return false
 }
 
 func (s *session) describeProposals(ctx context.Context, proposals []*proposal) Result {

@@ -3,12 +3,13 @@
 
 // Package preview predicts what XRs would write if a set of proposed changes were made.
 //
-// A diff runs in the plugin, and has four stages:
+// A diff runs in the plugin, and has five stages:
 //
 //	propose   resolves the manifests into an overlay on the stored objects
-//	track     previews all XRs without the overlay, to find their dependencies
+//	track     previews XRs without the overlay, to find their dependencies
 //	affected  lists the XRs that the overlay affects, grouped into trees of nested XRs
 //	preview   reconciles the XRs of one tree, each in a Sandbox
+//	react     previews the XRs that read what those would write
 //
 // It can also predict Crossplane; see crossplane.go.
 //

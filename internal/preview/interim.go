@@ -33,11 +33,11 @@ func (w *walk) addInterim(ctx context.Context, t tree) {
 }
 
 // mergeInterim keeps one deletion for each object: the first that no hold would stop. It adds each
-// update that loses keys.
+// other loss.
 func (r *xrResult) mergeInterim(interim *xrResult) {
 	var differs bool
 	for _, c := range slices.Backward(interim.Changes) {
-		if c.Type != ChangeRemoved && len(c.LostKeys) == 0 {
+		if !c.isLoss() {
 			continue
 		}
 		c.BeforeRollout = true
@@ -46,7 +46,7 @@ func (r *xrResult) mergeInterim(interim *xrResult) {
 		case i < 0:
 			r.Changes = slices.Insert(r.Changes, 0, c)
 			differs = true
-		case c.Type == ChangeModified:
+		case c.Type != ChangeRemoved:
 			r.Changes[i].BeforeRollout = true
 		case len(c.Holds) == 0:
 			r.Changes[i] = c
@@ -54,14 +54,22 @@ func (r *xrResult) mergeInterim(interim *xrResult) {
 	}
 	// The failure of an XR that already fails must not block the release that repairs it.
 	if r.Error == "" && interim.Error != "" && !interim.trial.mayFail {
-		r.Error, r.Invalid, r.WaitingForFunction = "before the rollout: "+interim.Error, interim.Invalid, interim.WaitingForFunction
+		r.Error = "before the rollout: " + interim.Error
+		r.Incomplete = ""
 		differs = true
+	}
+	if r.Error == "" && r.Incomplete == "" && interim.Incomplete != "" && !interim.trial.mayFail {
+		r.Incomplete = "before the rollout: " + interim.Incomplete
 	}
 	if differs {
 		r.Warnings = append(r.Warnings, interimWarning)
 	}
 }
 
-func (c ResourceChange) isSameLoss(other ResourceChange) bool {
-	return c.Type == other.Type && c.ObjectReference == other.ObjectReference && slices.Equal(c.LostKeys, other.LostKeys)
+func (c *ResourceChange) isLoss() bool {
+	return c.Type == ChangeRemoved || len(c.LostKeys) > 0 || c.Abandons != ""
+}
+
+func (c *ResourceChange) isSameLoss(other ResourceChange) bool {
+	return c.Type == other.Type && c.ObjectReference == other.ObjectReference && slices.Equal(c.LostKeys, other.LostKeys) && c.Abandons == other.Abandons
 }

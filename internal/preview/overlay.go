@@ -52,6 +52,8 @@ type change struct {
 	denied string
 	// cascades is true for an object that is deleted with its XR.
 	cascades bool
+	// leaves names the object of another kind that this one replaces, and that is not deleted.
+	leaves string
 }
 
 func deletionOf(obj *unstructured.Unstructured) change {
@@ -63,6 +65,14 @@ func deletionOf(obj *unstructured.Unstructured) change {
 
 // An overlay holds the objects that differ from the stored ones.
 type overlay map[objectKey]change
+
+func (o overlay) kinds() sets.Set[schema.GroupKind] {
+	kinds := sets.New[schema.GroupKind]()
+	for key := range o {
+		kinds.Insert(key.Kind)
+	}
+	return kinds
+}
 
 // inVersion relabels an object, which may be nil, like the None conversion strategy of a CRD.
 func inVersion(obj *unstructured.Unstructured, gvk schema.GroupVersionKind) *unstructured.Unstructured {

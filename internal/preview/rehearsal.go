@@ -62,7 +62,7 @@ func (s *Service) Rehearse(ctx context.Context, takeover Takeover, progress Prog
 	if err != nil {
 		return Result{}, err
 	}
-	out.XRs = append(out.XRs, current.previewAll(ctx, trees, progress)...)
+	out.XRs = append(out.XRs, diffsOf(current.previewAll(ctx, trees, progress))...)
 	return out, ctx.Err()
 }
 
@@ -260,6 +260,6 @@ func (w *walk) excuseInherited(box *Sandbox, r *xrResult) {
 	}
 	if message, fails := storedFailure(box.Stored); fails {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("it fails under Crossplane (%s), and would still fail: %s", w.secrets.Text(message), r.Error))
-		r.Error, r.Invalid, r.WaitingForFunction = "", false, false
+		r.Error = ""
 	}
 }

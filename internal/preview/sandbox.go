@@ -6,6 +6,7 @@ package preview
 import (
 	"cmp"
 	"context"
+	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -61,6 +62,10 @@ type Sandbox struct {
 	protected   []ProtectedResource
 	// conditionsChange is true if the status of Ready or of a function's condition would change.
 	conditionsChange bool
+	// composed is true if the pipeline has completed, even if a write has failed.
+	composed bool
+	// requiredKinds has a schema.GroupKind as a key for each requirement of the pipeline.
+	requiredKinds sync.Map
 	// recreated has the desired objects that Crossplane would create again after it has deleted them.
 	recreated []*unstructured.Unstructured
 
@@ -100,6 +105,9 @@ func (*Sandbox) Wrote(*unstructured.Unstructured) {}
 
 // Require implements cluster.Host.
 func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {
+	if r.From != dependency.Connection {
+		b.requiredKinds.Store(r.Reference.GVK.GroupKind(), true)
+	}
 	informer, confinedTo, err := b.walk.view.RequireConfined(b.key.NamespacedName, r)
 	if b.track(r.Reference, informer); err != nil || confinedTo != "" {
 		err = cmp.Or(b.walk.redactWithheld(ctx, r.Reference), err)

@@ -127,18 +127,23 @@ func (s *session) loadOtherKinds(xrds []v1.CompositeResourceDefinition) {
 
 // previewAll returns the results of the trees, in order. It omits those that do not finish before
 // ctx ends, because their errors would blame the XRs.
-func (s *session) previewAll(ctx context.Context, trees []tree, progress Progress) []XRDiff {
-	diffs := make([][]XRDiff, len(trees))
+func (s *session) previewAll(ctx context.Context, trees []tree, progress Progress) []xrResult {
+	all := make([][]xrResult, len(trees))
 	runStage(ctx, "Previewed", len(trees), progress, func(i int) {
 		results := s.preview(ctx, trees[i])
-		if ctx.Err() != nil {
-			return
-		}
-		for _, r := range results {
-			diffs[i] = append(diffs[i], r.XRDiff)
+		if ctx.Err() == nil {
+			all[i] = results
 		}
 	})
-	return slices.Concat(diffs...)
+	return slices.Concat(all...)
+}
+
+func diffsOf(results []xrResult) []XRDiff {
+	diffs := make([]XRDiff, len(results))
+	for i := range results {
+		diffs[i] = results[i].XRDiff
+	}
+	return diffs
 }
 
 // runStage calls work concurrently with each index below total, until ctx ends. It returns when all

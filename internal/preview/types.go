@@ -92,12 +92,8 @@ type XRDiff struct {
 	// FailedBefore is true if the XR has an Error, and also fails without the proposal.
 	FailedBefore bool
 	// Incomplete is why the reconcile could not be predicted, such as an unreachable function.
+	// It excludes an Error.
 	Incomplete string
-	// Invalid is true if Error reports a composed resource that fails validation.
-	Invalid bool
-	// WaitingForFunction is true if Error only reports that a function is not running yet. A preview
-	// does not install the function.
-	WaitingForFunction bool
 }
 
 // A ProtectedResource is a resource that its XR would keep if the pipeline omitted it.

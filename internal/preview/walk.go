@@ -13,18 +13,15 @@ import (
 	"slices"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -43,6 +40,9 @@ type xrResult struct {
 	losingKeys []rollout.Deletion
 	// governed is Sandbox.governed.
 	governed string
+	// writes and lineage are set only in a diff; see write.
+	writes  overlay
+	lineage []objectKey
 }
 
 // addChange adds a change to an object, which is nil if it is new.
@@ -121,14 +121,18 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	if err == nil {
 		err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
 	}
-	w.baseline.dropUnrelated(ctx, box)
+	before := w.baseline.outcomeOf(ctx, box)
+	box.dropUnrelated(before)
 	changed := w.commit(ctx, box, &r)
 	box.addRecreations(&r)
 	r.trial = newTrialResult(box, w.secrets.Error(err))
-	if err != nil {
-		r.Error, r.Invalid = w.secrets.Error(err).Error(), isInvalid(err)
-		r.WaitingForFunction = w.awaitsFunction(err)
-		w.excuseInherited(box, &r)
+	w.addFailure(box, &r, err, before)
+	if w.baseline != nil {
+		r.writes = box.observableWrites()
+		r.lineage = w.lineage(keyOfReference(path[0]))
+		for _, nested := range path[1:] {
+			r.lineage = slices.Insert(r.lineage, 0, keyOfReference(nested))
+		}
 	}
 	w.results = append(w.results, r)
 	for _, child := range changed {
@@ -136,23 +140,6 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 			w.visit(ctx, child, path)
 		}
 	}
-}
-
-// awaitsFunction reports whether the error is due to a function that is starting, or that the
-// proposal would install.
-func (w *walk) awaitsFunction(err error) bool {
-	if missing, ok := errors.AsType[function.NotInstalledError](err); ok {
-		key := objectKey{Kind: schema.GroupKind{Group: pkgv1.GroupVersion.Group, Kind: pkgv1.Functions.Name}}
-		key.Name = missing.Name
-		return w.proposed[key].after != nil
-	}
-	return function.IsInstalling(err)
-}
-
-// isInvalid reports whether an object does not match its schema. Server-side apply reports unknown
-// fields and wrong types as an internal error.
-func isInvalid(err error) bool {
-	return apierrors.IsInvalid(err) || strings.Contains(err.Error(), "failed to create typed patch object")
 }
 
 func (w *walk) newSandbox(ctx context.Context, key objectKey) (*Sandbox, error) {
@@ -196,10 +183,10 @@ func (w *walk) checkNesting(path []queryv1alpha1.ObjectReference) error {
 	case slices.Contains(path[:depth], path[depth]):
 		return fmt.Errorf("the XRs compose each other in a cycle: %s", strings.Join(names, " -> "))
 	case depth > limit:
-		return fmt.Errorf("XRs are nested more than %d levels deep: %s; check the Compositions for a cycle, or raise --max-nested-depth",
-			limit, strings.Join(names, " -> "))
+		return limitError{fmt.Errorf("XRs are nested more than %d levels deep: %s; check the Compositions for a cycle, or raise --max-nested-depth",
+			limit, strings.Join(names, " -> "))}
 	case len(w.results) >= maxTreeSize:
-		return fmt.Errorf("%s has more than %d nested XRs: check the Compositions for a cycle", names[0], maxTreeSize)
+		return limitError{fmt.Errorf("%s has more than %d nested XRs: check the Compositions for a cycle", names[0], maxTreeSize)}
 	}
 	return nil
 }
@@ -209,7 +196,7 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 	if w.kinds[box.key.Kind].isClaim {
 		reconcile = w.config.Claim
 	}
-	if xr.New(cmp.Or(box.Object, box.Stored), false).Paused() {
+	if isPaused(cmp.Or(box.Object, box.Stored)) {
 		box.skipped = "paused by the annotation " + v1.AnnotationPaused
 	}
 	switch {
@@ -254,7 +241,6 @@ func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed [
 		}
 		described.LostKeys = w.lostKeys(ctx, c, box.Object, w.secrets)
 		r.addChange(described, c.before)
-		w.checkIndirectEffects(r, box.key, c)
 		if c.before == nil {
 			w.visited.Delete(key) // It may replace a deleted XR.
 		}
@@ -265,7 +251,6 @@ func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed [
 			w.overlay[key], changed = c, append(changed, key)
 		}
 	}
-	r.Warnings = slices.Compact(r.Warnings) // Changes to objects of one kind repeat a warning.
 	order := []ChangeType{ChangeRemoved, ChangeModified, ChangeAdded}
 	slices.SortStableFunc(r.Changes, func(a, b ResourceChange) int {
 		return cmp.Compare(slices.Index(order, a.Type), slices.Index(order, b.Type))
@@ -301,19 +286,6 @@ func joinReasons(a, b string) string {
 	return a + "; " + b
 }
 
-// checkIndirectEffects adds a warning if a predicted write would enqueue XRs other than its writer
-// and the writer's ancestors. Their result depends on the order of reconciles.
-func (w *walk) checkIndirectEffects(r *xrResult, writer objectKey, c change) {
-	if w.baseline == nil {
-		return // Only a diff knows the dependencies of other XRs.
-	}
-	lineage := w.lineage(writer)
-	if slices.ContainsFunc(w.dependents(c), func(key objectKey) bool { return !slices.Contains(lineage, key) }) {
-		kind := cmp.Or(c.after, c.before).GetKind()
-		r.Warnings = append(r.Warnings, fmt.Sprintf("other XRs require a %s that this XR would change; their reaction is not previewed", kind))
-	}
-}
-
 // addSecrets ignores objects that are nil or not Secrets.
 func addSecrets(secrets *redact.Redactor, objects ...*unstructured.Unstructured) {
 	for _, obj := range objects {
@@ -347,6 +319,7 @@ func describe(c change, view func(*unstructured.Unstructured) map[string]any, se
 		delete(after, "status")
 	}
 	out.Before, out.After = secrets.Diff(before, after)
+	out.describeAddress(c)
 	return out, true
 }
 

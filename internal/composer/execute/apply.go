@@ -32,9 +32,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// ReasonInvalidResource is the reason of the warning about a resource that the API server rejects.
-const ReasonInvalidResource = "InvalidResource"
-
 // Resources are applied in stages, so that an object does not race with one that its admission or
 // its Pods depend on. Changes of addresses come first, because a newer version of such an object can
 // still cause a refusal.
@@ -267,7 +264,7 @@ func (e *executor) record(t *task) {
 		out.CacheStale, out.Wrote = true, append(out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: t.outcome == apply.DriftCorrected})
 	}
 	if t.invalid {
-		out.Warnings = append(out.Warnings, pipeline.Warningf(ReasonInvalidResource, "resource %q: %s", res.Name, t.err))
+		out.Warnings = append(out.Warnings, pipeline.Warningf(model.ReasonInvalidResource, "resource %q: %s", res.Name, t.err))
 	}
 	if t.adopted {
 		out.Adopted = append(out.Adopted, res.Ref)

@@ -14,6 +14,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
+// ReasonInvalidResource is the reason of the warning about a resource that the API server rejects.
+const ReasonInvalidResource = "InvalidResource"
+
 // Results is the result of the execute stage. It is partial after an error.
 type Results struct {
 	// Complete is true if the whole plan of a pipeline was attempted. Individual writes may still have failed.

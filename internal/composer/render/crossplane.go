@@ -38,6 +38,7 @@ func (s *State) ObservedByCrossplane() (*fnv1.State, error) {
 // name, whatever the pipeline desires and whatever their kinds. The Draft needs no Finish.
 func AsCrossplane(state *State, out pipeline.Output) (*Draft, error) {
 	d := &Draft{state: &State{XR: state.XR, Scope: state.Scope}, desired: maps.Clone(out.Desired.GetResources()), Status: statusOf(out)}
+	d.Left = map[string]*Observation{}
 	observed := state.crossplaneView()
 	for _, name := range slices.Sorted(maps.Keys(d.desired)) {
 		o := observed[name]
@@ -45,7 +46,7 @@ func AsCrossplane(state *State, out pipeline.Output) (*Draft, error) {
 			continue
 		}
 		if d.desired[name] = withNameOf(o, d.desired[name]); !isKindOf(o, d.desired[name]) {
-			d.warn(ReasonRenameIgnored, "resource %q changes its kind, so Crossplane creates a new object, and leaves the %s until the XR is deleted", name, o.Ref.GVK.Kind)
+			d.Left[name] = o
 		}
 	}
 	return d, d.render()
@@ -69,7 +70,7 @@ func withNameOf(o *Observation, desired *fnv1.Resource) *fnv1.Resource {
 func (d *Draft) MatchAsCrossplane(state *State) *Match {
 	m, deleted, observed := &Match{}, map[Identity]bool{}, state.crossplaneView()
 	for _, name := range slices.Sorted(maps.Keys(observed)) {
-		if o := observed[name]; d.desired[name] == nil && state.Controls(o.Object) {
+		if o := observed[name]; d.desired[name] == nil { // Crossplane also deletes an object without a controller.
 			m.Delete, deleted[IdentityOf(o.Ref)] = append(m.Delete, o), true
 		}
 	}

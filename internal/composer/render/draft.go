@@ -61,6 +61,9 @@ type Draft struct {
 	Status    Status
 	// Results are the warnings that rendering produced.
 	Results []pipeline.Result
+	// Left has the objects whose resources change their kind, by resource name. Crossplane stops
+	// referencing them, and does not delete them. Only AsCrossplane sets it.
+	Left map[string]*Observation
 
 	state   *State
 	desired map[string]*fnv1.Resource

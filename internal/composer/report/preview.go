@@ -48,15 +48,17 @@ func ChangesConditions(before xr.XR, t *model.Trace) bool {
 	return differs(readyCondition(stored.Conditions, t, 0)) || slices.ContainsFunc(t.Desired.Status.Conditions, differs)
 }
 
-// Warnings returns what a reconcile would report in warning events and safeguard conditions.
+// Warnings returns what a reconcile would report in warning events and safeguard conditions. It omits
+// abandoned and invalid resources, which a preview reports as losses and errors.
 func Warnings(t *model.Trace) []string {
-	warnings, deletions := slices.Concat(t.Results.Abandoned, t.Results.Notes), t.Plan.Deletions
+	warnings, deletions := slices.Clone(t.Results.Notes), t.Plan.Deletions
 	if deletions != nil && len(deletions.SuggestedMoves) > 0 {
 		moves, _ := json.Marshal(deletions.SuggestedMoves) //nolint:errchkjson // The values are strings.
 		warnings = append(warnings, fmt.Sprintf("if resources were renamed, keep their objects by annotating the Composition with %s: '%s'", v1.AnnotationMoved, moves))
 	}
 	for _, result := range t.Messages() {
-		if result.Severity != pipeline.Normal {
+		repeatsError := result.Step == "" && result.Reason == model.ReasonInvalidResource
+		if result.Severity != pipeline.Normal && !repeatsError {
 			warnings = append(warnings, result.Note())
 		}
 	}

@@ -6,12 +6,14 @@ package watch
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
@@ -65,6 +67,17 @@ func (v *View) Informer(gvk schema.GroupVersionKind) (*store.Informer, error) {
 	}
 	v.mu.Unlock()
 	return get()
+}
+
+// Probe is like Manager.Probe, but also makes no request for a kind that has a private informer.
+func (v *View) Probe(ctx context.Context, ref dependency.Reference, checkAccess bool) (version string, err error) {
+	v.mu.Lock()
+	watched := slices.ContainsFunc(v.synced, func(i *store.Informer) bool { return i.Kind().GVK == ref.GVK })
+	v.mu.Unlock()
+	if watched {
+		return ref.GVK.Version, nil
+	}
+	return v.manager.Probe(ctx, ref, checkAccess)
 }
 
 // Scope is like Manager.Scope, but discovers each served kind once.

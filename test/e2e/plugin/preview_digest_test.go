@@ -24,20 +24,20 @@ func TestPreviewDistinguishesStartingFunctionFromFailure(t *testing.T) {
 	env.WaitReady(xr)
 	image, proposed := "example.org/team/fleet@sha256:"+strings.Repeat("0", 64), env.composition("")
 	env.Must(unstructured.SetNestedSlice(proposed.Object, []any{map[string]any{"step": "fleet", "function": image}}, "spec", "pipeline"))
-	expectError := func(text string, waiting bool) {
+	expectIncomplete := func(text string) {
 		t.Helper()
 		env.Eventually("the error "+text, func() (bool, string) {
 			xrs := env.diff(proposeApply(proposed))
-			return len(xrs) == 1 && strings.Contains(xrs[0].Error, text) && xrs[0].WaitingForFunction == waiting, fmt.Sprint(xrs)
+			return len(xrs) == 1 && strings.Contains(xrs[0].Incomplete, text) && xrs[0].Error == "", fmt.Sprint(xrs)
 		})
 	}
-	expectError("is created once a stored Composition", true)
+	expectIncomplete("is created once a stored Composition")
 
 	revision := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: pkgv1.ExternalRevisionName(image)}}
 	revision.Spec.Image, revision.Spec.DesiredState = image, pkgv1.RevisionActive
 	revision.Labels = map[string]string{pkgv1.LabelParentPackage: "team-fleet"}
 	env.Create(revision)
-	expectError("has no endpoint yet", true)
+	expectIncomplete("has no endpoint yet")
 
 	installed := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace + "-1"}}
 	revision.Status.Endpoint = env.Field(installed, "status", "endpoint").(string)

@@ -179,7 +179,7 @@ func (env *previewEnv) expect(request preview.Request, want ...string) {
 			}
 			slices.Sort(parts)
 			skipped, _, _ := strings.Cut(xr.Skipped, " ")
-			got = append(got, strings.Join(parts, ", ")+skipped+xr.Error)
+			got = append(got, strings.Join(parts, ", ")+skipped+xr.Error+xr.Incomplete)
 		}
 		return fmt.Sprintf("%q", got) == fmt.Sprintf("%q", want), fmt.Sprintf("%q", got)
 	})

@@ -116,7 +116,7 @@ func TestPreviewFollowsNestedXRs(t *testing.T) {
 
 	request := proposeApply(env.xr("loop", map[string]any{"child": "again"}))
 	request.MaxNestedDepth = 2
-	if got := env.diff(request); len(got) != 4 || !strings.Contains(got[3].Error, "more than 2 levels deep: NestedFleet/loop -> ") {
+	if got := env.diff(request); len(got) != 4 || !strings.Contains(got[3].Incomplete, "more than 2 levels deep: NestedFleet/loop -> ") {
 		t.Errorf("got %+v, want three XRs and then the depth limit", got)
 	}
 }
@@ -242,7 +242,7 @@ func TestPreviewRejectsBadInput(t *testing.T) {
 	}
 	env.Eventually("an invalid composed resource", func() (bool, string) {
 		got := env.diff(proposeApply(env.xr("a", map[string]any{"flagship": true})))
-		return len(got) == 1 && got[0].Invalid, fmt.Sprint(got)
+		return len(got) == 1 && strings.Contains(got[0].Error, "spec.size"), fmt.Sprint(got)
 	})
 
 	stored := env.xr("stored", map[string]any{"team": "private"})
