@@ -8,7 +8,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -17,10 +19,14 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/dynamic"
 
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
 
-var dryRun = []string{metav1.DryRunAll}
+var (
+	dryRun      = []string{metav1.DryRunAll}
+	crdResource = extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
+)
 
 // dryRunClient sends a Sandbox's writes as dry runs and records their results. It does not embed a
 // real client, so that no method can persist anything by default.
@@ -52,6 +58,37 @@ func (c dryRunClient) authorize(verbs ...string) error {
 
 func (c dryRunClient) isSelf(name string) bool {
 	return c.resource == c.box.Resource && c.namespace == c.box.key.Namespace && name == c.box.key.Name
+}
+
+// kind must follow a successful call of state.
+func (c dryRunClient) kind() store.Kind {
+	if c.resource == c.box.Resource {
+		return c.box.informer.Kind()
+	}
+	return c.box.readers[c.resource].Kind()
+}
+
+// validatesLocally reports whether the writes for which no dry run is possible use the kind's schema.
+// Otherwise they are only merged, which is enough to find dependencies.
+func (c dryRunClient) validatesLocally() bool { return c.box.walk.local != nil && c.box.tracker == nil }
+
+// evaluate predicts a write to an object that the preview has not changed; see session.evaluate. The
+// object is nil if it does not exist.
+func (c dryRunClient) evaluate(ctx context.Context, cached *unstructured.Unstructured, subresource string, send writeFunc,
+	local func(live *unstructured.Unstructured) (*unstructured.Unstructured, error),
+) (*unstructured.Unstructured, error) {
+	class := writeClass{kind: c.kind().GVK.GroupKind(), subresource: subresource, creates: cached == nil}
+	return c.box.walk.evaluate(class, send, func() (live *unstructured.Unstructured, err error) {
+		if class.creates {
+			err = c.box.walk.checkNamespace(ctx, c.namespace)
+		} else {
+			live, err = c.server().Get(ctx, cached.GetName(), metav1.GetOptions{}) // Informers drop the fields of other managers.
+		}
+		if err != nil {
+			return nil, err
+		}
+		return local(live)
+	})
 }
 
 // state returns the object before this reconcile and after its writes so far. If simulated is true,
@@ -134,15 +171,24 @@ func (c dryRunClient) applyToOther(ctx context.Context, name string, desired *un
 		return nil, err
 	}
 	current, simulated, err := c.state(ctx, name)
-	local := c.box.mergesLocally(keyOf(desired).Kind)
+	subresource := strings.Join(subresources, "/")
+	send := func() (*unstructured.Unstructured, error) {
+		return c.server().Apply(ctx, name, desired, o, subresources...)
+	}
+	local := func(live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+		return c.box.walk.local.Apply(ctx, c.kind(), live, desired, o.FieldManager, subresource)
+	}
+	updatesSimulated := simulated && current.after != nil
 	switch {
 	case err != nil:
-	case current.after != nil && (simulated || local):
+	case c.box.tracker == nil && !updatesSimulated && !c.isNamespaceNew():
+		current.after, err = c.evaluate(ctx, current.after, subresource, send, local)
+	case c.validatesLocally():
+		current.after, err = local(current.after)
+	case current.after != nil:
 		current.after, err = merge(apply.Owned(current.after, o.FieldManager, ""), folded, current.after)
-	case local, c.isNamespaceNew():
-		current.after = asCreated(folded)
 	default:
-		current.after, err = c.server().Apply(ctx, name, desired, o, subresources...)
+		current.after = asCreated(folded)
 	}
 	if err != nil {
 		return nil, err
@@ -171,11 +217,21 @@ func (c dryRunClient) applyToSelf(ctx context.Context, desired *unstructured.Uns
 	}
 	var result *unstructured.Unstructured
 	var err error
-	if written, ok := box.writes[box.key]; ok || box.mergesLocally(box.key.Kind) {
-		current := cmp.Or(written.after, box.Object)
+	written, isWritten := box.writes[box.key]
+	current := cmp.Or(written.after, box.Object)
+	send := func() (*unstructured.Unstructured, error) {
+		return c.server().Apply(ctx, box.key.Name, desired, o, subresources...)
+	}
+	local := func() (*unstructured.Unstructured, error) {
+		return box.walk.local.Apply(ctx, c.kind(), current, desired, o.FieldManager, "status")
+	}
+	switch {
+	case box.tracker == nil && !isWritten:
+		result, err = box.walk.evaluate(writeClass{kind: box.key.Kind, subresource: "status"}, send, local)
+	case c.validatesLocally():
+		result, err = local()
+	default:
 		result, err = merge(apply.Owned(current, o.FieldManager, "status"), desired, current)
-	} else {
-		result, err = c.server().Apply(ctx, box.key.Name, desired, o, subresources...)
 	}
 	if err == nil {
 		box.writes[box.key] = change{before: box.Stored, after: result}
@@ -194,7 +250,7 @@ func (c dryRunClient) mergeIntoSelf(desired *unstructured.Unstructured) (*unstru
 }
 
 // Patch serves the update of the XR, and the requests that prepare an object for an apply or a
-// deletion. Those are not needed for a simulated object, to which applies are merged locally.
+// deletion. Those are not needed if applies are only merged.
 func (c dryRunClient) Patch(ctx context.Context, name string, pt types.PatchType, data []byte, o metav1.PatchOptions, subresources ...string,
 ) (*unstructured.Unstructured, error) {
 	if update := (&unstructured.Unstructured{}); c.isSelf(name) && update.UnmarshalJSON(data) == nil {
@@ -204,9 +260,23 @@ func (c dryRunClient) Patch(ctx context.Context, name string, pt types.PatchType
 		return nil, err
 	}
 	current, simulated, err := c.state(ctx, name)
-	if err == nil && !simulated && c.box.tracker == nil {
-		o.DryRun = dryRun
-		current.after, err = c.server().Patch(ctx, name, pt, data, o, subresources...)
+	o.DryRun = dryRun
+	subresource := strings.Join(subresources, "/")
+	send := func() (*unstructured.Unstructured, error) {
+		return c.server().Patch(ctx, name, pt, data, o, subresources...)
+	}
+	local := func(live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+		if live == nil {
+			return nil, apierrors.NewNotFound(c.resource.GroupResource(), name)
+		}
+		return c.box.walk.local.Patch(ctx, c.kind(), live, pt, data, subresource)
+	}
+	switch {
+	case err != nil:
+	case !simulated && c.box.tracker == nil:
+		current.after, err = c.evaluate(ctx, current.after, subresource, send, local)
+	case c.validatesLocally() && current.after != nil:
+		current.after, err = local(current.after)
 	}
 	if err == nil && current.after != nil {
 		c.box.writes[keyOf(current.after)] = current

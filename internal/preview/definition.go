@@ -7,7 +7,6 @@ import (
 	"context"
 
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -47,6 +46,13 @@ func (s *session) addDefinition(ctx context.Context, p *proposal) error {
 		if k := s.kinds[c.Kind.GroupVersionKind().GroupKind()]; k != nil {
 			k.definition, k.proposed = xrd, &c
 		}
+		crd, err := c.Kind.CRD()
+		if err == nil {
+			err = s.local.Define(crd)
+		}
+		if err != nil {
+			return p.invalidf("%v", err)
+		}
 	}
 	return nil
 }
@@ -78,11 +84,4 @@ func (s *session) redefinedXRs() (keys []objectKey) {
 		}
 	}
 	return keys
-}
-
-// mergesLocally reports whether applies to the kind are simulated. A dry run would use the wrong schema if the kind's
-// XRD is proposed, and is not needed to find dependencies.
-func (b *Sandbox) mergesLocally(kind schema.GroupKind) bool {
-	k := b.walk.kinds[kind]
-	return b.tracker != nil || k != nil && k.proposed != nil
 }

@@ -22,6 +22,7 @@ func (s *Service) Diff(ctx context.Context, request *Request, progress Progress)
 	defer current.view.Close()
 	unlisted := current.listKinds()
 	current.baseline = newBaseline(current)
+	current.allowLocalWrites()
 	proposals, err := current.propose(ctx)
 	if err != nil {
 		return Result{}, err
@@ -33,6 +34,7 @@ func (s *Service) Diff(ctx context.Context, request *Request, progress Progress)
 	out.XRs = diffsOf(current.addReactions(ctx, results, progress))
 	current.reportUnlisted(&out, unlisted)
 	current.reportStopped(&out)
+	out.AdmissionSkipped = current.dryRuns.skipped.Load()
 	return out, ctx.Err()
 }
 

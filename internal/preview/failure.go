@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/preview/localapi"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -56,7 +57,8 @@ func isInconclusive(err error) bool {
 	}
 	_, isLimit := errors.AsType[limitError](err)
 	_, isTransport := errors.AsType[*url.Error](err) // This includes the user's missing permissions.
-	return isLimit || isTransport || function.IsInstalling(err) || apierrors.IsTooManyRequests(err) || apierror.IsOutcomeUnknown(err)
+	_, lacksSchema := errors.AsType[localapi.SchemaError](err)
+	return isLimit || lacksSchema || isTransport || function.IsInstalling(err) || apierrors.IsTooManyRequests(err) || apierror.IsOutcomeUnknown(err)
 }
 
 // awaitsFunction reports whether the error is due to a function that is starting, or that the

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -223,43 +222,6 @@ func (p *proposal) resolveDelete() error {
 	}
 	p.change = deletionOf(p.before)
 	return nil
-}
-
-// validate replaces p.after with the result of a dry run, which adds defaults and validates it.
-func (s *session) validate(ctx context.Context, p *proposal) error {
-	admitted, err := p.dryRun(ctx)
-	switch {
-	case err == nil:
-		p.after = admitted
-		return nil
-	case apierrors.IsNotFound(err) && s.requested.Has(namespaceKey(p.manifest.GetNamespace())):
-		p.warnf("not fully validated, because its namespace does not exist yet")
-		return s.applySchema(ctx, p)
-	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err), apierror.IsWebhookDenial(err):
-		return p.invalidf("%s", p.rejection(err))
-	}
-	return p.errorf("the dry run failed: %s", p.rejection(err))
-}
-
-// rejection returns the text of an error, which can quote the whole object, without Secret values.
-func (p *proposal) rejection(err error) string {
-	// The error for an unknown field in a patch begins with a copy of the patched object.
-	if i := strings.LastIndex(err.Error(), "strict decoding error: "); i >= 0 && !apierror.IsWebhookDenial(err) {
-		return err.Error()[i:]
-	}
-	return apierror.Text(apply.RedactSecretError(err, p.after))
-}
-
-func (p *proposal) dryRun(ctx context.Context) (*unstructured.Unstructured, error) {
-	if p.before == nil {
-		return p.client.Create(ctx, p.manifest, metav1.CreateOptions{DryRun: dryRun, FieldValidation: metav1.FieldValidationStrict})
-	}
-	patch, err := client.MergeFrom(p.before).Data(p.after)
-	if err != nil {
-		return nil, err
-	}
-	return p.client.Patch(ctx, p.before.GetName(), types.MergePatchType, patch,
-		metav1.PatchOptions{DryRun: dryRun, FieldValidation: metav1.FieldValidationStrict})
 }
 
 // configurationKinds change the behavior of the operator or the API server when they are stored.

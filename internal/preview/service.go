@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/preview/localapi"
 	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
 )
 
@@ -68,6 +69,10 @@ type session struct {
 	baseline *baseline
 	view     *engine.View
 	kinds    map[schema.GroupKind]*reconciledKind
+
+	// local and dryRuns are nil in a rehearsal and a Trial, whose dry runs must be allowed.
+	local   *localapi.Server
+	dryRuns *dryRuns
 
 	requested    sets.Set[objectKey] // includes the objects that would not change
 	proposed     overlay
