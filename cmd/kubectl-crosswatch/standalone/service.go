@@ -117,16 +117,18 @@ func Rehearse(ctx context.Context, cfg *rest.Config, o Options, progress preview
 	return r.explainDenials(result, err)
 }
 
-// Diff previews a change for the engine that runs in the cluster; see preview.Service.Diff.
+// Diff previews a change for the engine that runs in the cluster; see preview.Service.Diff. The
+// permissions that the user lacks are one entry of Result.Incomplete, and never an error.
 func Diff(ctx context.Context, cfg *rest.Config, namespace string, request *preview.Request, progress preview.Progress) (preview.Result, error) {
 	r := newRun(cfg, DefaultOptions())
+	r.Namespace = namespace
 	if err := r.findEngine(ctx, namespace); err != nil {
-		return r.explainDenials(preview.Result{}, err)
+		return r.reportPermissions(ctx, request, preview.Result{}, err)
 	}
 	result, err := r.withService(ctx, func(ctx context.Context, s *preview.Service) (preview.Result, error) {
 		return s.Diff(ctx, request, progress)
 	})
-	return r.explainDenials(result, err)
+	return r.reportPermissions(ctx, request, result, err)
 }
 
 func (r *run) findEngine(ctx context.Context, namespace string) error {
@@ -150,16 +152,15 @@ func (r *run) findEngine(ctx context.Context, namespace string) error {
 	return nil
 }
 
-// explainDenials replaces err with the list of the permissions that the user lacks, if any. It gives
-// all XRs whose preview lacks one the same error, so that they are printed as a group.
+// explainDenials replaces the error of a rehearsal with the permissions that the user lacks, if any.
 func (r *run) explainDenials(result preview.Result, err error) (preview.Result, error) {
 	denied := r.err()
 	if denied == nil {
 		return result, err
 	}
 	for i := range result.XRs {
-		if x := &result.XRs[i]; strings.Contains(x.Error, forbiddenText) {
-			x.Error = "you lack a permission that the preview needs"
+		if x := &result.XRs[i]; strings.Contains(x.Error, preview.ErrMissingPermission.Error()) {
+			x.Error = lacksPermission
 		}
 	}
 	return result, denied

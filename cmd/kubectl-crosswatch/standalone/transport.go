@@ -15,21 +15,21 @@ import (
 	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
-)
 
-// forbiddenText starts the error of a request that the user may not make.
-const forbiddenText = "you lack the permission to "
+	"github.com/crosswatch-io/crosswatch/internal/preview"
+)
 
 // denial matches the message with which the API server's authorizer denies a request.
 var denial = regexp.MustCompile(`User ".*" cannot (\w+) resource "(.*)" in API group "(.*?)" (?:in the namespace "(.*?)"|at the cluster scope)`)
 
+// admissionDenial matches the denial of a webhook or policy, which can quote that of the authorizer.
+var admissionDenial = regexp.MustCompile(` denied (the )?request`)
+
 // A guard keeps clients from persisting anything, and records the permissions that they lack. It is safe for
 // concurrent use.
 type guard struct {
-	mu sync.Mutex
-	// missing maps a verb and a resource to the namespaces in which they were denied. It is guarded by mu.
-	missing map[string]sets.Set[string]
+	mu      sync.Mutex
+	missing permissions // guarded by mu
 }
 
 type guardedTransport struct {
@@ -60,7 +60,7 @@ func (t guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	// The message is part of a Protobuf body as it is.
 	status := metav1.Status{Message: string(body)}
 	_ = json.Unmarshal(body, &status)
-	if match := denial.FindStringSubmatch(status.Message); match != nil {
+	if match := denial.FindStringSubmatch(status.Message); match != nil && !admissionDenial.MatchString(status.Message) {
 		return nil, t.record(match[1], match[2], match[3], match[4])
 	}
 	response.Body = io.NopCloser(bytes.NewReader(body)) // Admission has denied the request.
@@ -69,14 +69,14 @@ func (t guardedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (g *guard) record(verb, resource, group, namespace string) error {
 	resource, subresource, _ := strings.Cut(resource, "/")
-	permission := strings.TrimSuffix(verb+" "+strings.TrimSuffix(resource+"."+group, ".")+"/"+subresource, "/")
+	t := target{resource: strings.TrimSuffix(strings.TrimSuffix(resource+"."+group, ".")+"/"+subresource, "/"), namespace: namespace}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.missing == nil {
-		g.missing = map[string]sets.Set[string]{}
+		g.missing = permissions{}
 	}
-	g.missing[permission] = g.missing[permission].Union(sets.New(namespace))
-	return errors.New(forbiddenText + permission)
+	g.missing.add(t, verb)
+	return fmt.Errorf("%w to %s %s", preview.ErrMissingPermission, verb, t)
 }
 
 // err names all permissions that were missing, or returns nil.
@@ -86,13 +86,5 @@ func (g *guard) err() error {
 	if len(g.missing) == 0 {
 		return nil
 	}
-	var list strings.Builder
-	for _, permission := range sets.List(sets.KeySet(g.missing)) {
-		where := "cluster-wide"
-		if namespaces := sets.List(g.missing[permission]); len(namespaces) == 1 && namespaces[0] != "" {
-			where = "in namespace " + namespaces[0]
-		}
-		fmt.Fprintf(&list, "\n  %s %s", permission, where)
-	}
-	return fmt.Errorf("you lack these permissions, which the preview uses only for reads and dry runs:%s", &list)
+	return fmt.Errorf("the rehearsal sends only reads and dry runs, but %s", g.missing)
 }
