@@ -139,6 +139,7 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 	b.rules = t.Observed.Rules
 	b.gracePeriod, b.deletions, b.Warnings = t.Job.GracePeriod, t.Plan.Deletions, append(b.Warnings, report.Warnings(t)...)
 	b.publicNames = t.PublicNames()
+	b.addPublicInputs(t)
 	if !t.Results.Complete || b.Stored == nil {
 		return err
 	}

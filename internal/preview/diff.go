@@ -42,6 +42,7 @@ func (s *session) describeProposals(ctx context.Context, proposals []*proposal) 
 	secrets := &s.baseline.secrets
 	for _, p := range proposals {
 		addSecrets(secrets, p.before, p.after)
+		s.addPublicManifest(secrets, p)
 	}
 	out := Result{Crossplane: s.predictsCrossplane()}
 	for _, p := range proposals {

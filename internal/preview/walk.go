@@ -218,6 +218,7 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed []objectKey) {
 	for _, c := range box.writes {
 		addSecrets(w.secrets, c.before, c.after)
+		addPublicNames(w.secrets, c.before, c.after)
 	}
 	if r.Skipped, r.Protected, r.governed = box.skipped, box.protected, box.governed; box.deletions != nil {
 		r.facts = box.deletions.Facts
@@ -318,6 +319,7 @@ func describe(c change, view func(*unstructured.Unstructured) map[string]any, se
 		delete(before, "status")
 		delete(after, "status")
 	}
+	addPublicNames(secrets, obj)
 	out.Before, out.After = secrets.Diff(before, after)
 	out.describeAddress(c)
 	return out, true

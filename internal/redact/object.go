@@ -104,11 +104,11 @@ func Object(object map[string]any, marker string) map[string]any {
 
 // Diff returns copies of two states of an object, either of which may be nil. It hides the data and
 // annotation values of all Secrets, and the other strings that contain a known value. The markers of
-// a hidden value differ if it has changed.
+// a hidden value differ if it has changed. A public string, such as a template, loses only the value.
 func (r *Redactor) Diff(before, after map[string]any) (redactedBefore, redactedAfter map[string]any) {
 	r.inOnePass(func(redact func(string) string) {
-		redactedBefore = walker{redact: redact, same: Marker, changed: markerOld}.object(before, after, exposed)
-		redactedAfter = walker{redact: redact, same: Marker, changed: markerNew}.object(after, before, exposed)
+		redactedBefore = walker{redact: redact, isPublic: r.isPublic, same: Marker, changed: markerOld}.object(before, after, exposed)
+		redactedAfter = walker{redact: redact, isPublic: r.isPublic, same: Marker, changed: markerNew}.object(after, before, exposed)
 	})
 	return redactedBefore, redactedAfter
 }
@@ -116,6 +116,7 @@ func (r *Redactor) Diff(before, after map[string]any) (redactedBefore, redactedA
 // A walker copies an object without its secrets, and compares it with another state of it.
 type walker struct {
 	redact        func(string) string // optional
+	isPublic      func(any) bool      // required with redact
 	same, changed string              // markers
 	omitCopies    bool
 }
@@ -147,6 +148,8 @@ func (w walker) value(value, other any, at position) any {
 	// If one side has a secret, the other may have that of a Secret that is no longer read.
 	case !isHidden && !w.isKnown(value) && !w.isKnown(other):
 		return value
+	case !isHidden && w.keepsText(value, other):
+		return w.redact(value.(string))
 	case other == nil || reflect.DeepEqual(value, other):
 		return w.same
 	}
@@ -161,6 +164,14 @@ func (w walker) list(list []any, other any, at position) []any {
 		out[i] = w.value(list[i], out[i], at)
 	}
 	return out
+}
+
+// keepsText reports whether both states are public strings, and any change shows without their secrets.
+func (w walker) keepsText(value, other any) bool {
+	if other == nil || reflect.DeepEqual(value, other) {
+		return w.isPublic(value)
+	}
+	return w.isPublic(value) && w.isPublic(other) && w.redact(value.(string)) != w.redact(other.(string))
 }
 
 func (w walker) isKnown(value any) bool {

@@ -57,3 +57,27 @@ func TestRedactionOfEscapedValues(t *testing.T) {
 		}
 	}
 }
+
+func TestPublicTextStaysReadableAndPasswordsStayHidden(t *testing.T) {
+	const template = "user: shop_admin\npassword: in-the-template\nsize: "
+	r := &Redactor{}
+	r.Add(Values(parse(t, `{kind: Secret, stringData: {username: shop_admin, host: orders-database.c9x.example.org, password: in-the-template,
+  dsn: "db://shop_admin:Xk29fjw1@orders-database", pin: "83920174"}}`).Object)...)
+	r.AddPublic("orders-database", template+"small", template+"large", parse(t, `{kind: Secret, stringData: {pin: "83920174"}}`).Object)
+	for name, tc := range map[string]struct{ before, after, wantBefore, wantAfter string }{
+		"a name":                 {"orders-database", "orders-database-2", "orders-database", "orders-database-2"},
+		"a template's user name": {"shop_admin", "root", "shop_admin", "root"},
+		"a template": {
+			template + "small", template + "large",
+			"user: shop_admin\npassword: [redacted]\nsize: small", "user: shop_admin\npassword: [redacted]\nsize: large",
+		},
+		"a template's password":         {"an-unknown-password", "in-the-template", markerOld, markerNew},
+		"a value with public parts":     {"orders-database", "db://shop_admin:Xk29fjw1@orders-database", markerOld, markerNew},
+		"a Secret in a public manifest": {"83920174", "83920174", Marker, Marker},
+	} {
+		before, after := r.Diff(map[string]any{"field": tc.before}, map[string]any{"field": tc.after})
+		if before["field"] != tc.wantBefore || after["field"] != tc.wantAfter {
+			t.Errorf("%s: got %q and %q, want %q and %q", name, before["field"], after["field"], tc.wantBefore, tc.wantAfter)
+		}
+	}
+}

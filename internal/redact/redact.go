@@ -67,6 +67,8 @@ type Redactor struct {
 	sources []Source
 	loaded  int // how many sources have been read into values
 	values  sets.Set[string]
+	// credentials has the values whose key suggests a credential. See AddPublic.
+	credentials, public sets.Set[string]
 }
 
 // AddSource adds the values of a source.
@@ -105,11 +107,18 @@ func (r *Redactor) load() []string {
 	defer r.mu.Unlock()
 	if r.values == nil {
 		r.values = sets.New[string]()
+		r.credentials = sets.New[string]()
 	}
 	for ; r.loaded < len(r.sources); r.loaded++ {
 		for _, value := range r.sources[r.loaded].Values() {
 			text := string(bytes.TrimSpace(value.Data))
-			if len(text) >= minValue && (!isCommon(text) || credentialKey.MatchString(value.Key)) {
+			switch {
+			case len(text) < minValue:
+			case credentialKey.MatchString(value.Key):
+				text = fold(text)
+				r.values.Insert(text)
+				r.credentials.Insert(text)
+			case !isCommon(text):
 				r.values.Insert(fold(text))
 			}
 		}
@@ -126,18 +135,11 @@ func (r *Redactor) TextExcept(text string, public ...string) string {
 	if r == nil {
 		return text
 	}
-	secret := find(map[string]string{text: text}, r.load())[text]
+	secret := r.findPrivate(map[string]string{text: text})[text]
 	if secret == nil {
 		return text
 	}
-	for start, end := 0, 0; start < len(text); start = end + 1 {
-		for end = start; end < len(text) && secret[end]; {
-			end++
-		}
-		if slices.ContainsFunc(public, func(p string) bool { return strings.Contains(p, text[start:end]) }) {
-			clear(secret[start:end])
-		}
-	}
+	reveal(text, secret, public)
 	return replace(text, secret)
 }
 
@@ -150,7 +152,7 @@ func (r *Redactor) Texts(texts []string) map[string]string {
 	if r == nil || !slices.ContainsFunc(texts, func(text string) bool { return len(text) >= minValue }) {
 		return redacted
 	}
-	for text, secret := range find(redacted, r.load()) {
+	for text, secret := range r.findPrivate(redacted) {
 		redacted[text] = replace(text, secret)
 	}
 	return redacted
