@@ -132,7 +132,7 @@ func TestTraceDependentsAndDiffCommands(t *testing.T) {
 	asTenant := " --as=system:serviceaccount:" + env.Namespace + ":tenant"
 	r.expect("trace site/shop -o wide"+asTenant, 0, `"shop-home" is forbidden`)
 	r.expect("dependents cm/hoem"+asTenant, 1, "forbidden")
-	r.expect("diff --delete cm/about"+asTenant, 1, "you lack these permissions")
+	r.expect("diff --delete cm/about"+asTenant, 3, "you lack these permissions")
 
 	waitForOutput := r.start("trace site/shop --watch")
 	waitForOutput("no matches")

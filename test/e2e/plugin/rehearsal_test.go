@@ -92,7 +92,7 @@ func startRehearsalCluster(t *testing.T) *rehearsalCluster {
 	// The function's certificate must also be valid for the name of its Service.
 	ca, err := certificates.NewCA("functions")
 	framework.Must(t, err)
-	bundle, err := ca.Issue(certificates.Request{Name: "render", DNSNames: []string{installation.FunctionHost, "render.shop"}})
+	bundle, err := ca.Issue(certificates.Request{Name: "render", DNSNames: []string{installation.FunctionHost, "render.crossplane-system"}})
 	framework.Must(t, err)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: installation.Namespace, Name: installation.ClientSecret}, Type: corev1.SecretTypeTLS}
 	secret.Data = bundle.SecretData()
@@ -153,7 +153,7 @@ func (c *rehearsalCluster) setEndpoint(endpoint string) string {
 	return strings.TrimSpace(previous)
 }
 
-// serveKubelet makes the function the pod of Service shop/render, which has no DNS name here.
+// serveKubelet makes the function the pod of Service crossplane-system/render, which has no DNS name here.
 func (c *rehearsalCluster) serveKubelet() {
 	c.t.Helper()
 	kubelet := httptest.NewTLSServer(http.HandlerFunc(c.forwardPort))
@@ -161,7 +161,7 @@ func (c *rehearsalCluster) serveKubelet() {
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node"}}
 	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "127.0.0.1"}}
 	node.Status.DaemonEndpoints.KubeletEndpoint.Port = int32(kubelet.Listener.Addr().(*net.TCPAddr).Port)
-	meta := metav1.ObjectMeta{Namespace: "shop", Name: "render-pod", Labels: map[string]string{discoveryv1.LabelServiceName: "render"}}
+	meta := metav1.ObjectMeta{Namespace: installation.Namespace, Name: "render-pod", Labels: map[string]string{discoveryv1.LabelServiceName: "render"}}
 	pod := &corev1.Pod{ObjectMeta: meta, Spec: corev1.PodSpec{NodeName: node.Name, Containers: []corev1.Container{{Name: "render", Image: "render"}}}}
 	slice := &discoveryv1.EndpointSlice{ObjectMeta: meta, AddressType: discoveryv1.AddressTypeIPv4, Endpoints: []discoveryv1.Endpoint{
 		{Addresses: []string{"10.0.0.1"}, TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: "starting"}, Conditions: discoveryv1.EndpointConditions{Ready: new(bool)}},
@@ -238,7 +238,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.kubectl("delete", "validatingwebhookconfigurations", "--all")
 	c.kubectl("delete", "clusterrolebindings", "crosswatch", "crosswatch-composed", "crosswatch-crossplane")
 	c.serveKubelet()
-	direct := c.setEndpoint("dns:///render.shop:9443")
+	direct := c.setEndpoint("dns:///render.crossplane-system:9443")
 
 	// The options that the XR gains for Argo CD are not a change, nor is the mark of a Usage that it loses.
 	c.labelAsClaimController("xdatabase/orders-xr", protectionv1beta1.LabelInUse)

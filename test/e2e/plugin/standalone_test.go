@@ -13,8 +13,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -100,11 +98,13 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 	diff(withNewRevision, cli.ExitOK, "Skipped: pinned")
 	r.expect("diff --delete app/steady", cli.ExitDestructive, "would be denied")
 
+	t.Run("the shipped role previews Crosswatch", c.checkShippedRole)
+
 	operator.Stop()
 	c.kubectl("delete", "validatingadmissionpolicybindings,validatingwebhookconfigurations", "--all")
 	c.eventually("create", "deployment", "-n", installation.Namespace, "crossplane", "--image=crossplane", "--", "core", "start")
 	c.serveKubelet()
-	c.setEndpoint("dns:///render.shop:9443")
+	c.setEndpoint("dns:///render.crossplane-system:9443")
 	// The XRs have yet to repair the ConfigMaps, and to create a new one. Those writes do not belong to any change.
 	c.patch("configmap/changed", `{"data":{"size":"drifted"}}`)
 	c.patch("app/spy", `{"spec":{"resources":{"new":{"apiVersion":"v1","kind":"ConfigMap","data":{"size":"small"}}}}}`)
@@ -128,20 +128,8 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 		t.Errorf("got the changes %q, want the XRD's claims and XRs", removed)
 	}
 
-	framework.Must(t, c.installation.Admin.Create(t.Context(), &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "reader"}, Rules: []rbacv1.PolicyRule{
-		{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"list", "watch"}},
-		// Before Kubernetes 1.35, get on all core resources would allow port forwarding.
-		{APIGroups: []string{""}, Resources: []string{"configmaps", "secrets", "persistentvolumeclaims"}, Verbs: []string{"get"}},
-		{APIGroups: []string{"shop.example.org", "apiextensions.k8s.io"}, Resources: []string{"*"}, Verbs: []string{"get"}},
-	}}))
-	c.kubectl("create", "clusterrolebinding", "reader", "--clusterrole=reader", "--user=reader")
-	r.expect("diff -f - --as=guest", cli.ExitFailure, "you lack these permissions", "\n  list deployments.apps cluster-wide")
-	r.expect("diff -f - --as=reader", cli.ExitFailure, "you lack these permissions", "\n  create secrets in namespace shop")
-	r.expect("diff --delete secret/login --as=reader", cli.ExitFailure, "get and create pods/portforward in namespace shop")
-	c.kubectl("create", "-n", "shop", "role", "forwarder", "--verb=get,create", "--resource=pods/portforward")
-	c.kubectl("create", "-n", "shop", "rolebinding", "forwarder", "--role=forwarder", "--user=reader")
-	r.expect("diff --delete secret/login --as=reader", cli.ExitDifferences, "0 failed") // The XRs with pending writes are not affected.
-	r.expect("diff --delete configmap/dropped --as=reader", cli.ExitFailure, "you lack these permissions", "\n  patch configmaps in namespace shop")
+	t.Run("the shipped role previews Crossplane", c.checkShippedRole)
+	t.Run("missing permissions are named together", c.checkMissingPermissions)
 
 	framework.Must(t, rehearsal.VerifyAudit(c.audit))
 	if diff := cmp.Diff(before, c.snapshot()); diff != "" {

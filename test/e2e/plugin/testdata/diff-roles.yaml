@@ -1,0 +1,38 @@
+# No provider has installed the kind Release, so no view role covers it.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: diff-releases, labels: {crosswatch.io/aggregate-to-diff: "true"}}
+rules:
+- {apiGroups: [helm.m.crossplane.io], resources: [releases], verbs: [get, list, watch]}
+---
+# The user "reader" may read Apps, but neither their resources nor the other XRs.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: reader}
+rules:
+- {apiGroups: [apps, apiextensions.k8s.io, apiextensions.crossplane.io, pkg.crossplane.io], resources: ["*"], verbs: [get, list, watch]}
+- {apiGroups: [shop.example.org], resources: [apps], verbs: [get, list, watch]}
+- {apiGroups: [""], resources: [secrets], verbs: [get, list, watch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: reader}
+roleRef: {kind: ClusterRole, name: reader}
+subjects: [{kind: User, name: reader}]
+---
+# This denial has the status code and the words of a missing permission.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: reserved}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [configmaps], operations: [CREATE]}]
+  validations:
+  - expression: object.metadata.name != 'reserved'
+    reason: Forbidden
+    message: User "any" cannot create resource "configmaps" in API group "" at the cluster scope
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: reserved}
+spec: {policyName: reserved, validationActions: [Deny]}
