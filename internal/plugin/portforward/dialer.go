@@ -100,7 +100,7 @@ func (d *Dialer) readyPod(ctx context.Context, namespace, service string) (strin
 }
 
 // upgrade prefers WebSocket, which passes more proxies, and falls back to SPDY for API servers before
-// Kubernetes 1.31.
+// Kubernetes 1.31. As in kubectl, the fallback uses POST, so that the verb create is sufficient.
 func (d *Dialer) upgrade(namespace, pod string) (httpstream.Connection, error) {
 	url := d.client.CoreV1().RESTClient().Get().Namespace(namespace).Resource("pods").Name(pod).SubResource("portforward").URL()
 	primary, err := portforward.NewSPDYOverWebsocketDialerForStreaming(url, d.config)
@@ -111,7 +111,7 @@ func (d *Dialer) upgrade(namespace, pod string) (httpstream.Connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	secondary := spdy.NewDialerForStreaming(upgrader, &http.Client{Transport: transport}, http.MethodGet, url)
+	secondary := spdy.NewDialerForStreaming(upgrader, &http.Client{Transport: transport}, http.MethodPost, url)
 	always := func(error) bool { return true }
 	session, _, err := portforward.NewFallbackDialerForStreaming(primary, secondary, always).Dial(portforward.PortForwardProtocolV1Name)
 	return session, err

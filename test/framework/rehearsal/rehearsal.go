@@ -177,6 +177,7 @@ func VerifyAudit(log controlplane.AuditLog) error {
 		switch {
 		case e.Verb == "get", e.Verb == "list", e.Verb == "watch":
 			reads++
+		case strings.HasSuffix(e.RequestURI, "/portforward"): // This changes no object.
 		case strings.Contains(e.RequestURI, "dryRun=All"):
 			dryRuns++
 		default:
