@@ -8,13 +8,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
+	"os"
 	"strings"
-	"sync"
+	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
@@ -25,11 +24,16 @@ import (
 	"k8s.io/utils/ptr"
 )
 
+// directTimeout ends a direct connection attempt before the caller's deadline, which would hide why
+// port forwarding failed. Networks outside the cluster often drop such packets.
+const directTimeout = 5 * time.Second
+
 // A Dialer connects to pods through the API server. It opens no local port, and is safe for
 // concurrent use.
 type Dialer struct {
 	config *rest.Config
 	client kubernetes.Interface
+	direct net.Dialer
 }
 
 // NewDialer returns a Dialer for the cluster.
@@ -38,7 +42,7 @@ func NewDialer(cfg *rest.Config) (*Dialer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a Kubernetes client: %w", err)
 	}
-	return &Dialer{config: cfg, client: client}, nil
+	return &Dialer{config: cfg, client: client, direct: net.Dialer{Timeout: directTimeout}}, nil
 }
 
 // Dial connects to a ready pod of the address SERVICE.NAMESPACE[.DOMAIN]:PORT, where PORT is the
@@ -49,7 +53,11 @@ func (d *Dialer) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if forwardErr == nil {
 		return conn, nil
 	}
-	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
+	conn, err := d.direct.DialContext(ctx, "tcp", address)
+	if os.IsTimeout(err) {
+		// Package function replaces any message that mentions a timeout with a generic one.
+		return nil, fmt.Errorf("cannot forward a port (%w) or connect directly", forwardErr)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot forward a port (%w) or connect directly (%w)", forwardErr, err)
 	}
@@ -77,11 +85,11 @@ func (d *Dialer) forward(ctx context.Context, address string) (net.Conn, error) 
 	if err != nil {
 		return nil, err
 	}
-	stream, err := openStream(session, port)
+	conn, err := openTunnel(session, port)
 	if err != nil {
 		return nil, errors.Join(err, session.Close())
 	}
-	return newTunnel(session, stream), nil
+	return conn, nil
 }
 
 func (d *Dialer) readyPod(ctx context.Context, namespace, service string) (string, error) {
@@ -115,44 +123,4 @@ func (d *Dialer) upgrade(namespace, pod string) (httpstream.Connection, error) {
 	always := func(error) bool { return true }
 	session, _, err := portforward.NewFallbackDialerForStreaming(primary, secondary, always).Dial(portforward.PortForwardProtocolV1Name)
 	return session, err
-}
-
-// openStream returns the data stream. The kubelet forwards it only once there is an error stream too.
-func openStream(session httpstream.Connection, port string) (stream httpstream.Stream, err error) {
-	for _, streamType := range []string{corev1.StreamTypeError, corev1.StreamTypeData} {
-		headers := http.Header{}
-		headers.Set(corev1.StreamType, streamType)
-		headers.Set(corev1.PortHeader, port)
-		headers.Set(corev1.PortForwardRequestIDHeader, "0")
-		if stream, err = session.CreateStream(headers); err != nil {
-			return nil, err
-		}
-	}
-	return stream, nil
-}
-
-// A tunnel relays a stream through a pipe, which adds the deadlines of a net.Conn.
-type tunnel struct {
-	net.Conn
-
-	session httpstream.Connection
-	relays  sync.WaitGroup
-}
-
-func newTunnel(session httpstream.Connection, stream httpstream.Stream) *tunnel {
-	near, far := net.Pipe()
-	t := &tunnel{Conn: near, session: session}
-	relay := func(to io.Writer, from io.Reader) {
-		_, _ = io.Copy(to, from) // The user of the tunnel sees any error as the end of the pipe.
-		_ = far.Close()
-	}
-	t.relays.Go(func() { relay(stream, far) })
-	t.relays.Go(func() { relay(far, stream) })
-	return t
-}
-
-// Close ends the session and waits for the relays.
-func (t *tunnel) Close() error {
-	defer t.relays.Wait()
-	return errors.Join(t.Conn.Close(), t.session.Close())
 }
