@@ -59,9 +59,6 @@ func TestGettingStarted(t *testing.T) {
 func runLesson(t *testing.T, dir string, s section) {
 	t.Helper()
 	for _, block := range s.blocks {
-		if strings.HasPrefix(block, "kubectl crosswatch diff") {
-			block += " && exit 1 || (($? == 3))" // status 3 means that there are differences
-		}
 		// The prompt needs a terminal.
 		block = strings.Replace(block, "kubectl crosswatch prune", "kubectl crosswatch prune --yes", 1)
 		run(t, "PATH=$PWD/bin:$PATH; cd '"+dir+"'\n"+block)
@@ -130,6 +127,4 @@ func checkPlugin(t *testing.T) {
 	waitForOutput(t, plugin+"trace -n default greeting/world", `(?s)requires.*EnvironmentConfig/greetings`)
 	waitForOutput(t, plugin+"dependents environmentconfig/greetings", `world`)
 	waitForOutput(t, plugin+"why -n default greeting/world", `EnvironmentConfig`)
-	// The command exits with 3 if there are differences.
-	waitForOutput(t, "! "+plugin+"diff -f "+testdata+"environmentconfig.yaml", `Howdy, world!`)
 }

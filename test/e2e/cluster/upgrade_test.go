@@ -15,13 +15,14 @@ const (
 	getCard  = "kubectl get " + composed + " -o jsonpath='{.items[*].data.card}'"
 )
 
-// TestUpgrade runs the sample, and then follows the documentation to restart the operator onto a new
-// image and to uninstall it.
+// TestUpgrade runs the sample and previews a change to it. It then follows the documentation to
+// restart the operator onto a new image and to uninstall it.
 func TestUpgrade(t *testing.T) {
 	requireUnusedCluster(t)
 	before := listObjects(t)
 	step(t, "run the sample", installSample)
 	uids := listUIDs(t)
+	t.Run("diff reaches the function through port forwarding", checkDiff)
 
 	step(t, "upgrade", func(t *testing.T) {
 		upgrade := readSection(t, "docs/start/install.md", "Upgrade")
