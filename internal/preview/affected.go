@@ -70,10 +70,7 @@ func (s *session) reportUnlisted(out *Result, unlisted []unlistedKind) {
 
 // inputKinds returns the proposed kinds whose dependents only the pipelines can tell.
 func (s *session) inputKinds() sets.Set[schema.GroupKind] {
-	return s.proposed.kinds().Delete(
-		schema.GroupKind{Group: v1.Group, Kind: v1.KindComposition},
-		schema.GroupKind{Group: v1.Group, Kind: v1.KindCompositeResourceDefinition},
-	)
+	return s.proposed.kinds().Delete(compositionKind, xrdKind)
 }
 
 // findAffected tracks as few XRs as it can, and returns those that the proposal may affect.
@@ -138,7 +135,7 @@ func (s *session) reportStopped(out *Result) {
 
 // affected returns the XRs and claims that the proposal would enqueue.
 func (s *session) affected() sets.Set[objectKey] {
-	keys := s.usersOfCompositions().Insert(s.redefinedXRs()...)
+	keys := s.usersOfCompositions().Insert(s.reconfigured...)
 	for key, c := range s.proposed {
 		if s.kinds[key.Kind] != nil {
 			keys.Insert(key)

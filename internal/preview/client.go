@@ -107,7 +107,8 @@ func (c dryRunClient) state(ctx context.Context, name string) (current change, s
 	}
 	obj, err := r.Get(ctx, c.namespace, name)
 	_, simulated = r.overlay[key]
-	return change{before: obj, after: obj}, simulated, err
+	isNewKind := !r.Kind().Listable // See proposer.define.
+	return change{before: obj, after: obj}, simulated || isNewKind, err
 }
 
 func (c dryRunClient) Get(ctx context.Context, name string, o metav1.GetOptions, subresources ...string) (*unstructured.Unstructured, error) {

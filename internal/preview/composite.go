@@ -55,7 +55,9 @@ func (b *Sandbox) previewComposite(ctx context.Context) error {
 	case x.Latest.IsDeleting() && x.DeletionPolicy() != v1.DeletionPipeline:
 		err = composer.DeleteAll(ctx, r) // The garbage collector would delete the same objects.
 	case err == nil:
-		err = b.compose(ctx, r)
+		if err = b.compose(ctx, r); err == nil {
+			err = b.checkRedefinition(ctx)
+		}
 	}
 	if errors.Is(err, model.ErrOrphaned) {
 		return nil
@@ -126,6 +128,9 @@ func (b *Sandbox) ignoresPolicyOf(composition string) bool {
 }
 
 func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
+	if err := b.checkSelection(ctx, r); err != nil {
+		return err
+	}
 	if err := execute.Selection(ctx, r.Client, r.Trace.Selection); err != nil {
 		return err
 	}

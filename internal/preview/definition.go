@@ -4,67 +4,106 @@
 package preview
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"reflect"
+	"time"
 
+	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
-// editsDefinition reports whether the proposal updates an XRD.
-func (s *session) editsDefinition(p *proposal) bool {
-	return p.before != nil && p.after != nil && p.kind.GVK.GroupKind() == v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind()
+// deletesXRs reports whether the engine deletes the XRs and claims of the XRD with it.
+func (s *session) deletesXRs(xrd *v1.CompositeResourceDefinition) bool {
+	return s.predictsCrossplane() || xrd.CascadesDeletion()
 }
 
-// addDefinition makes the session use a proposed XRD. It fails if the operator would refuse the change.
-func (s *session) addDefinition(ctx context.Context, p *proposal) error {
-	if !s.editsDefinition(p) {
+// addDefinition makes the session use a proposed XRD. It fails if the engine would not apply its CRDs.
+func (r *proposer) addDefinition(ctx context.Context, p *proposal) error {
+	xrd := &v1.CompositeResourceDefinition{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(cmp.Or(p.after, p.before).Object, xrd); err != nil {
+		return invalidf("%v", err)
+	}
+	if p.isDelete {
+		if len(r.storedXRs(r.kinds[xrd.GetCompositeGroupVersionKind().GroupKind()])) > 0 && !r.deletesXRs(xrd) {
+			p.delay = joinReasons(p.delay, "waits until its XRs and claims are deleted")
+		}
 		return nil
 	}
-	xrd := &v1.CompositeResourceDefinition{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(p.after.Object, xrd); err != nil {
-		return p.invalidf("%v", err)
-	}
-	changes, err := schemachange.Load(ctx, s.config.Dynamic, xrd)
+	crds, err := renderCRDs(ctx, xrd)
 	if err != nil {
-		return p.errorf("%v", err)
+		return invalidf("%v", err)
 	}
-	if err := s.reviewSchemas(ctx, p, changes); err != nil {
+	changes, err := schemachange.Load(ctx, r.config.Dynamic, xrd)
+	if err != nil {
 		return err
 	}
-	gvk := xrd.GetCompositeGroupVersionKind()
-	if k := s.kinds[gvk.GroupKind()]; k == nil || k.gvk != gvk || k.definition.Name != xrd.Name {
-		p.warnf("the effects on composed resources are not previewed, because no controller reconciles version %q yet", gvk.Version)
-		return nil
+	if err := r.reviewSchemas(ctx, p, changes); err != nil {
+		return err
 	}
-	p.warnf("the preview cannot tell a present default from a stored value, and keeps both. " +
-		"It does not check writes against the new schema, or show how XRs that require this kind react")
 	xrd.Status.SetConditions(commonv1.True(commonv1.TypeEstablished, commonv1.ReasonWatchingCompositeResource).WithObservedGeneration(xrd.Generation))
-	for _, c := range changes {
-		if k := s.kinds[c.Kind.GroupVersionKind().GroupKind()]; k != nil {
-			k.definition, k.proposed = xrd, &c
+	for i, c := range changes {
+		if err := r.define(ctx, p, crds[i]); err != nil {
+			return err
 		}
-		crd, err := c.Kind.CRD()
-		if err == nil {
-			err = s.local.Define(crd)
+		if err := r.redefine(ctx, p, c); err != nil {
+			return err
 		}
-		if err != nil {
-			return p.invalidf("%v", err)
+	}
+	for _, field := range []string{"conversion", "claimNames"} {
+		before, _, _ := unstructured.NestedFieldNoCopy(editable(p.before), "spec", field)
+		if after, _, _ := unstructured.NestedFieldNoCopy(p.after.Object, "spec", field); before != nil && !reflect.DeepEqual(before, after) {
+			p.limitf("a change of spec.%s cannot be previewed", field)
 		}
 	}
 	return nil
 }
 
-// reviewSchemas checks the new schemas against all stored objects of the kinds.
-func (s *session) reviewSchemas(ctx context.Context, p *proposal, changes []schemachange.Change) error {
-	erased, warnings, err := schemachange.Review(ctx, schemachange.Stored(s.config.Dynamic), changes)
+// renderCRDs returns the CRD of each of xcrd.KindsOf, or an error if the API server would reject one.
+func renderCRDs(ctx context.Context, xrd *v1.CompositeResourceDefinition) (crds []*extv1.CustomResourceDefinition, _ error) {
+	for _, kind := range xcrd.KindsOf(xrd) {
+		crd, err := kind.CRD()
+		if err != nil {
+			return nil, err
+		}
+		extv1.SetObjectDefaults_CustomResourceDefinition(crd)
+		internal := &apiextensions.CustomResourceDefinition{}
+		if err := extv1.Convert_v1_CustomResourceDefinition_To_apiextensions_CustomResourceDefinition(crd, internal, nil); err != nil {
+			return nil, err
+		}
+		if errs := validation.ValidateCustomResourceDefinition(ctx, internal); len(errs) > 0 {
+			return nil, fmt.Errorf("the API server would reject CRD %q: %w", crd.Name, errs.ToAggregate())
+		}
+		crds = append(crds, crd)
+	}
+	return crds, nil
+}
+
+// reviewSchemas checks the new schemas against all stored objects of the XRD's kinds.
+func (r *proposer) reviewSchemas(ctx context.Context, p *proposal, changes []schemachange.Change) error {
+	erased, warnings, err := schemachange.Review(ctx, schemachange.Stored(r.config.Dynamic), changes)
 	switch {
-	case erased.Refusal() != "" && !s.predictsCrossplane():
-		return p.invalidf("%s", erased.Refusal())
+	case erased.Refusal() != "" && !r.predictsCrossplane():
+		return invalidf("%s", erased.Refusal())
 	case err != nil:
-		return p.errorf("%v", err)
+		return err
 	case erased.Loss() != "":
 		p.warnf("%s", erased.Loss())
 	}
@@ -74,14 +113,154 @@ func (s *session) reviewSchemas(ctx context.Context, p *proposal, changes []sche
 	return nil
 }
 
-// redefinedXRs returns the XRs of the proposed XRDs. Their claims change in the same way.
-func (s *session) redefinedXRs() (keys []objectKey) {
-	for kind, k := range s.kinds {
-		if k.proposed != nil {
-			for _, entry := range s.storedXRs(k) {
-				keys = append(keys, objectKey{kind, entry.Key()})
-			}
+func (r *proposer) addCRD(ctx context.Context, p *proposal) error {
+	if p.isDelete {
+		return nil
+	}
+	crd := &extv1.CustomResourceDefinition{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(p.after.Object, crd); err != nil {
+		return invalidf("%v", err)
+	}
+	return r.define(ctx, p, crd)
+}
+
+// define makes the session validate a kind with the CRD of a proposal. A new kind has no objects.
+func (r *proposer) define(ctx context.Context, p *proposal, crd *extv1.CustomResourceDefinition) error {
+	if err := r.local.Define(crd); err != nil {
+		return invalidf("%v", err)
+	}
+	before, after := servedVersions(p.before), servedVersions(p.after)
+	for _, version := range sets.List(before.Union(after)) {
+		gvk := schema.GroupVersionKind{Group: crd.Spec.Group, Version: version, Kind: crd.Spec.Names.Kind}
+		present, err := r.discover(ctx, gvk)
+		switch {
+		case !after.Has(version):
+			r.served[gvk] = false
+			p.limitf("the preview does not check whether pipelines compose or require %s in version %q, which would no longer be served", gvk.Kind, version)
+		case apierrors.IsNotFound(err):
+			kind := store.Kind{GVK: gvk, Resource: gvk.GroupVersion().WithResource(crd.Spec.Names.Plural), Namespaced: crd.Spec.Scope == extv1.NamespaceScoped}
+			r.served[gvk] = true
+			r.discovered[gvk] = kind
+			r.view.AddEmptyKind(kind)
+		case err != nil:
+			return err
+		case present.GVK != gvk:
+			r.served[gvk] = true
+			r.installs = true
 		}
 	}
-	return keys
+	return nil
+}
+
+// servedVersions takes an XRD, a CRD or nil.
+func servedVersions(definition *unstructured.Unstructured) sets.Set[string] {
+	names := sets.New[string]()
+	versions, _, _ := unstructured.NestedSlice(editable(definition), "spec", "versions")
+	for _, item := range versions {
+		version, _ := item.(map[string]any)
+		if served, _ := version["served"].(bool); served {
+			names.Insert(fmt.Sprint(version["name"]))
+		}
+	}
+	return names
+}
+
+// redefine makes the XRs or claims of a kind follow their proposed XRD.
+func (r *proposer) redefine(ctx context.Context, p *proposal, c schemachange.Change) error {
+	kind := c.Kind
+	gvk := kind.GroupVersionKind()
+	k := r.kinds[gvk.GroupKind()]
+	if k == nil {
+		informer, err := r.view.Informer(gvk)
+		if err != nil {
+			return err
+		}
+		k = &reconciledKind{gvk: gvk, definition: kind.XRD, isClaim: kind.IsClaim, informer: informer}
+		r.kinds[gvk.GroupKind()] = k
+		r.baseline.trackers[gvk.GroupKind()] = dependency.NewTracker()
+	}
+	if k.definition.Name != kind.XRD.Name {
+		return invalidf("XRD %q already defines kind %q", k.definition.Name, gvk.Kind)
+	}
+	if k.gvk != gvk {
+		p.limitf("its %ss cannot be previewed in version %q, because no controller reconciles that yet", kind.Noun(), gvk.Version)
+		return nil
+	}
+	k.definition = kind.XRD
+	k.redefined = true
+	for _, entry := range r.storedXRs(k) {
+		r.reconfigured = append(r.reconfigured, objectKey{gvk.GroupKind(), entry.Key()})
+	}
+	// Crossplane writes an XR in each reconcile, which stores its defaults.
+	if !r.predictsCrossplane() && !k.isClaim && c.ChangesDefaults() && p.before != nil && p.before.GetGeneration() > 1 {
+		return r.checkDefaults(ctx, p, kind)
+	}
+	return nil
+}
+
+// checkDefaults adds a limit if XRs may follow a changed default. The API server stores the defaults
+// with each write, so that concerns only those that were last written under an earlier schema.
+func (r *proposer) checkDefaults(ctx context.Context, p *proposal, kind xcrd.Kind) error {
+	var unsure int
+	err := schemachange.Stored(r.config.Dynamic)(ctx, kind, kind.GroupVersionKind().Version, func(obj *unstructured.Unstructured) {
+		if lastWrite(obj).After(lastWrite(p.before)) {
+			return
+		}
+		explicit := obj.DeepCopy()
+		explicit.Object["spec"] = ownedFields(obj, xr.ManagedFields(obj)...)["spec"]
+		if (change{before: r.local.Read(obj), after: r.local.Read(explicit)}).changesAny("spec") {
+			unsure++
+		}
+	})
+	if unsure > 0 {
+		p.limitf("cannot tell whether %d of its XRs have stored a former default, or would follow the new one: set the field in those XRs first", unsure)
+	}
+	return err
+}
+
+func lastWrite(obj *unstructured.Unstructured) (last time.Time) {
+	for _, e := range obj.GetManagedFields() {
+		if e.Time != nil && e.Time.After(last) {
+			last = e.Time.Time
+		}
+	}
+	return last
+}
+
+// checkUpdate returns the API server's rejection of an update of the XR's revision, under the
+// schemas of a session. Ratcheting excuses only the values that an update leaves unchanged, and the
+// engine's own fields are in the spec. So a new rule for the spec stops the XR, and one below it does not.
+func (b *Sandbox) checkUpdate(ctx context.Context, s *session) error {
+	update := xr.New(cluster.IdentityOnly(b.initial), b.Definition.GetScope() == v1.ScopeLegacyCluster)
+	update.SetCompositionRevisionRef("next")
+	if _, err := s.local.Apply(ctx, b.informer.Kind(), b.initial, update.Unstructured, v1.ClientSideManager, ""); err != nil {
+		return fmt.Errorf("cannot update the XR, which does not match its XRD: %w", err)
+	}
+	return nil
+}
+
+// checkSelection returns an error in a diff if the XR could not start to use the selected revision.
+func (b *Sandbox) checkSelection(ctx context.Context, r *composer.Request) error {
+	selected := r.Trace.Selection.Revision
+	if b.walk.baseline == nil || selected == nil {
+		return nil
+	}
+	if r.Client.XR.Before.CompositionRevisionRef() != selected.Name {
+		if err := b.checkUpdate(ctx, b.walk.session); err != nil {
+			return err
+		}
+	}
+	return b.walk.checkFunctions(selected)
+}
+
+// checkRedefinition returns an error if a proposed XRD stops the XR at the engine's next update of it.
+func (b *Sandbox) checkRedefinition(ctx context.Context) error {
+	if !b.walk.kinds[b.key.Kind].redefined {
+		return nil
+	}
+	err := b.checkUpdate(ctx, b.walk.session)
+	if err != nil && fmt.Sprint(b.checkUpdate(ctx, b.walk.baseline.session)) != err.Error() {
+		return err
+	}
+	return nil
 }

@@ -12,12 +12,12 @@ func (s *session) addDenials(ctx context.Context, proposals []*proposal) {
 		return
 	}
 	for _, p := range proposals {
-		if !p.isDelete || !s.requested.Has(keyOf(p.manifest)) {
+		if !p.isDelete || p.before == nil {
 			continue
 		}
 		var err error
 		if p.denied, err = s.config.Consent.Denial(ctx, p.before, ""); err != nil {
-			p.warnf("cannot check whether the deletion needs a confirmation: %v", err)
+			p.limitf("cannot check whether the deletion needs a confirmation: %v", err)
 		}
 	}
 }

@@ -8,11 +8,12 @@ import (
 	"fmt"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // Diff predicts the effects of a request. The Service's engine needs no controllers, and its clients
-// are the user's. If ctx ends, Diff returns the XRs that it has previewed with the error. Other errors
-// can wrap an InvalidError or ErrKindNotInstalled. No work continues after Diff returns.
+// are the user's. If ctx ends, Diff returns the XRs that it has previewed with the error.
+// No work continues after Diff returns.
 func (s *Service) Diff(ctx context.Context, request *Request, progress Progress) (Result, error) {
 	var xrds v1.CompositeResourceDefinitionList
 	if err := s.config.Client.List(ctx, &xrds); err != nil {
@@ -23,10 +24,7 @@ func (s *Service) Diff(ctx context.Context, request *Request, progress Progress)
 	unlisted := current.listKinds()
 	current.baseline = newBaseline(current)
 	current.allowLocalWrites()
-	proposals, err := current.propose(ctx)
-	if err != nil {
-		return Result{}, err
-	}
+	proposals := current.propose(ctx)
 	affected := current.findAffected(ctx, progress)
 	current.addDenials(ctx, proposals)
 	out := current.describeProposals(ctx, proposals)
@@ -42,19 +40,22 @@ func (s *session) describeProposals(ctx context.Context, proposals []*proposal) 
 	secrets := &s.baseline.secrets
 	for _, p := range proposals {
 		addSecrets(secrets, p.before, p.after)
-		s.addPublicManifest(secrets, p)
+		addPublicManifest(secrets, p)
 	}
 	out := Result{Crossplane: s.predictsCrossplane()}
 	for _, p := range proposals {
 		view := editable
-		if p.isDelete {
+		if p.after == nil {
 			view = withoutStatus
 		}
 		if described, differs := describe(p.change, view, secrets); differs {
 			described.LostKeys = s.lostKeys(ctx, p.change, nil, secrets)
+			if p.harmless {
+				described.Effect = string(xr.EffectDeletes)
+			}
 			out.Proposed = append(out.Proposed, described)
 		}
-		out.Warnings = append(out.Warnings, p.warnings...)
+		p.report(&out)
 	}
 	return out
 }

@@ -9,10 +9,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -38,7 +36,7 @@ func (w *walk) addFailure(box *Sandbox, r *xrResult, err error, before outcome) 
 	w.excuseInherited(box, r)
 	// In a rehearsal, the same errors stand for the operator's missing permissions.
 	cannotTell := w.baseline != nil && isInconclusive(err)
-	if cannotTell || w.awaitsFunction(err) {
+	if cannotTell || w.awaitsInstall(err) {
 		r.Incomplete = r.Error
 		r.Error = ""
 		return
@@ -61,13 +59,14 @@ func isInconclusive(err error) bool {
 	return isLimit || lacksSchema || isTransport || function.IsInstalling(err) || apierrors.IsTooManyRequests(err) || apierror.IsOutcomeUnknown(err)
 }
 
-// awaitsFunction reports whether the error is due to a function that is starting, or that the
-// proposal would install.
-func (w *walk) awaitsFunction(err error) bool {
+// awaitsInstall reports whether the error is due to a function that is starting, or to a
+// function or kind that the proposal may install.
+func (w *walk) awaitsInstall(err error) bool {
 	if missing, ok := errors.AsType[function.NotInstalledError](err); ok {
-		key := objectKey{Kind: schema.GroupKind{Group: pkgv1.GroupVersion.Group, Kind: pkgv1.Functions.Name}}
-		key.Name = missing.Name
-		return w.proposed[key].after != nil
+		return w.installs || w.proposed[newKey(functionKind, "", missing.Name)].after != nil
+	}
+	if failure, ok := errors.AsType[*apierror.WatchError](err); ok && failure.State == watch.NotFound {
+		return w.installs
 	}
 	return function.IsInstalling(err)
 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"maps"
 	"reflect"
-	"slices"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	corev1 "k8s.io/api/core/v1"
@@ -17,9 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/jsonmergepatch"
 	"k8s.io/apimachinery/pkg/util/uuid"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -50,50 +46,6 @@ func merge(previous map[string]any, desired, live *unstructured.Unstructured) (*
 		merged.SetGeneration(live.GetGeneration() + 1)
 	}
 	return merged, nil
-}
-
-// lastApplied returns the configuration that a new manifest replaces: that of a client-side apply,
-// or else that of kubectl or the only other user of server-side apply. It may return nil.
-func lastApplied(live *unstructured.Unstructured) map[string]any {
-	previous := &unstructured.Unstructured{}
-	if previous.UnmarshalJSON([]byte(live.GetAnnotations()[corev1.LastAppliedConfigAnnotation])) == nil {
-		return editable(previous)
-	}
-	appliers := slices.DeleteFunc(xr.ManagedFields(live), func(e xr.ManagedFieldsEntry) bool {
-		isOperator := v1.IsOwner(e.Manager) || e.Manager == v1.ClaimFieldManager || opsv1alpha1.IsFieldManager(e.Manager)
-		return !e.Applied || e.Subresource != "" || isOperator
-	})
-	i := slices.IndexFunc(appliers, func(e xr.ManagedFieldsEntry) bool { return e.Manager == "kubectl" || len(appliers) == 1 })
-	if i < 0 {
-		return nil
-	}
-	previous.Object = apply.Owned(live, appliers[i].Manager, "")
-	for field, entries := range map[string]map[string]string{"labels": live.GetLabels(), "annotations": live.GetAnnotations()} {
-		for key, value := range entries {
-			if appliers[i].Owns("metadata", field, key) {
-				_ = unstructured.SetNestedField(previous.Object, value, "metadata", field, key) // The path has only maps.
-			}
-		}
-	}
-	return previous.Object
-}
-
-// mergeManifest merges a manifest into the stored object, like kubectl apply.
-func mergeManifest(manifest, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	previous := lastApplied(live)
-	manifest = manifest.DeepCopy()
-	// Omitting one of these maps removes the entries that were applied, not those of controllers.
-	shared := [][]string{{"metadata", "labels"}, {"metadata", "annotations"}}
-	if live.GetAnnotations()[corev1.LastAppliedConfigAnnotation] == "" {
-		shared = append(shared, []string{"spec", "crossplane"}) // A client-side apply does remove all of it.
-	}
-	for _, path := range shared {
-		_, applied, _ := unstructured.NestedFieldNoCopy(previous, path...)
-		if _, desired, _ := unstructured.NestedFieldNoCopy(manifest.Object, path...); applied && !desired {
-			_ = unstructured.SetNestedMap(manifest.Object, map[string]any{}, path...) // Validation reports a wrong type.
-		}
-	}
-	return merge(previous, manifest, live)
 }
 
 // asCreated returns a copy of the object with the metadata that the API server would add.

@@ -74,6 +74,11 @@ func (o overlay) kinds() sets.Set[schema.GroupKind] {
 	return kinds
 }
 
+func (o overlay) deletes(key objectKey) bool {
+	c, ok := o[key]
+	return ok && c.after == nil
+}
+
 // inVersion relabels an object, which may be nil, like the None conversion strategy of a CRD.
 func inVersion(obj *unstructured.Unstructured, gvk schema.GroupVersionKind) *unstructured.Unstructured {
 	if obj == nil {

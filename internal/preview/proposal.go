@@ -6,270 +6,454 @@ package preview
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 
-	"golang.org/x/sync/errgroup"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
 
+var (
+	xrdKind         = v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind()
+	compositionKind = v1.GroupVersion.WithKind(v1.KindComposition).GroupKind()
+	functionKind    = pkgv1.GroupVersion.WithKind(pkgv1.Functions.Name).GroupKind()
+	crdKind         = extv1.Kind("CustomResourceDefinition")
+)
+
 // A proposal is one object of a request.
 type proposal struct {
 	manifest *unstructured.Unstructured // only identifies the object if isDelete is true
+	// base is the object's manifest in Request.Base, or nil.
+	base     *unstructured.Unstructured
 	isDelete bool
-	kind     store.Kind
-	client   dynamic.ResourceInterface
+	// unchanged is true if the base has the same manifest, so the change is not the cause of its problems.
+	unchanged bool
+	// kind is in another version than the manifest if the manifest's version is not served.
+	kind   store.Kind
+	client dynamic.ResourceInterface
 
 	change
+	// harmless is true for the deletion of configuration, which destroys no data by itself.
+	harmless bool
+	// err is why the proposal is left out of the preview.
+	err error
+	// limits names the effects of the proposal that the preview omits.
+	limits   []string
 	warnings []string
 }
+
+// An invalidError reports a manifest that the API server or the operator would reject.
+type invalidError struct{ error }
+
+func invalidf(format string, args ...any) error { return invalidError{fmt.Errorf(format, args...)} }
 
 func (p *proposal) warnf(format string, args ...any) {
 	p.warnings = append(p.warnings, identify(p.manifest).String()+": "+fmt.Sprintf(format, args...))
 }
 
-// errorf returns an error that names the object.
-func (p *proposal) errorf(format string, args ...any) error {
-	return fmt.Errorf("%s: %w", identify(p.manifest), fmt.Errorf(format, args...))
+func (p *proposal) limitf(format string, args ...any) {
+	p.limits = append(p.limits, fmt.Sprintf(format, args...))
 }
 
-func (p *proposal) invalidf(format string, args ...any) error {
-	return InvalidError{Err: p.errorf(format, args...)}
+func (p *proposal) groupKind() schema.GroupKind { return p.manifest.GroupVersionKind().GroupKind() }
+
+// report adds the proposal's problems to the result.
+func (p *proposal) report(out *Result) {
+	ref := identify(p.manifest)
+	_, invalid := errors.AsType[invalidError](p.err)
+	switch {
+	case p.unchanged && invalid:
+		p.warnf("the manifest is invalid in the base too: %v", p.err)
+	case p.unchanged:
+	case invalid:
+		out.Invalid = append(out.Invalid, Problem{Object: ref, Message: p.err.Error()})
+	case p.err != nil:
+		out.Incomplete = append(out.Incomplete, Problem{Object: ref, Message: p.err.Error()})
+	default:
+		for _, limit := range p.limits {
+			out.Incomplete = append(out.Incomplete, Problem{Object: ref, Message: limit})
+		}
+	}
+	out.Warnings = append(out.Warnings, p.warnings...)
 }
 
-// propose fills the session's overlay and Compositions, and returns the proposals in request order.
-func (s *session) propose(ctx context.Context) ([]*proposal, error) {
-	proposals, err := proposalsOf(s.request)
-	if err != nil {
-		return nil, err
+// A proposer resolves a request into the overlay, the Compositions and the kinds of its session.
+type proposer struct {
+	*session
+
+	// discovered caches discovery, and has the kinds that the request defines.
+	discovered map[schema.GroupVersionKind]store.Kind
+	// served records which versions the proposed XRDs and CRDs start or stop serving.
+	served map[schema.GroupVersionKind]bool
+	// deployments caches the Deployments of each namespace.
+	deployments map[string][]unstructured.Unstructured
+	prefetched  map[queryv1alpha1.ObjectReference]*unstructured.Unstructured
+}
+
+// propose returns the proposals in request order, followed by the changes that they imply.
+func (s *session) propose(ctx context.Context) []*proposal {
+	r := &proposer{
+		session: s, discovered: map[schema.GroupVersionKind]store.Kind{}, served: map[schema.GroupVersionKind]bool{},
+		deployments: map[string][]unstructured.Unstructured{}, prefetched: map[queryv1alpha1.ObjectReference]*unstructured.Unstructured{},
 	}
-	if err := s.locate(ctx, proposals); err != nil {
-		return nil, err
-	}
-	errs := make([]error, len(proposals))
-	var resolving errgroup.Group
-	resolving.SetLimit(MaxWorkers)
-	for i, p := range proposals {
-		resolving.Go(func() error {
-			errs[i] = recovering(ctx, func() error { return s.resolve(ctx, p) })
-			return errs[i]
-		})
-	}
-	if resolving.Wait() != nil {
-		return nil, cmp.Or(errs...) // The first in request order, so that the message is stable.
-	}
-	proposals = append(proposals, s.namespaceContents(proposals)...)
+	proposals := proposalsOf(s.request)
+	var definitions, others []*proposal
 	for _, p := range proposals {
-		if reflect.DeepEqual(editable(p.before), editable(p.after)) {
-			continue
+		switch kind := p.groupKind(); {
+		case isPackageMetadata(p.manifest):
+			r.checkDependencies(ctx, p)
+		case kind == xrdKind, kind == crdKind, installsKinds(kind):
+			definitions = append(definitions, p)
+		default:
+			others = append(others, p)
 		}
-		s.proposed[keyOf(p.manifest)] = p.change
-		s.warnOfLimits(p)
-		if err := cmp.Or(s.addComposition(ctx, p), s.addDefinition(ctx, p)); err != nil {
-			return nil, err
-		}
 	}
-	if !s.predictsCrossplane() {
-		return proposals, nil
-	}
-	effects := s.definitionEffects()
-	for _, p := range effects {
-		s.proposed[keyOf(p.manifest)] = p.change
-	}
-	return append(proposals, effects...), nil
+	r.addAll(ctx, definitions) // They decide which of the others are valid.
+	r.addAll(ctx, others)
+	return r.withEffects(proposals)
 }
 
-func proposalsOf(request *Request) ([]*proposal, error) {
-	proposals := make([]*proposal, 0, len(request.Apply)+len(request.Delete))
-	for _, manifest := range request.Apply {
-		proposals = append(proposals, &proposal{manifest: &unstructured.Unstructured{Object: editable(manifest)}})
+// proposalsOf ends with the deletion of each manifest of the base that has changed. See locateAll.
+func proposalsOf(request *Request) (proposals []*proposal) {
+	head, base := indexManifests(request.Apply), indexManifests(request.Base)
+	for i, manifest := range request.Apply {
+		p := &proposal{manifest: &unstructured.Unstructured{Object: editable(manifest)}, unchanged: base.has(manifest)}
+		if prefix := manifest.GetGenerateName(); prefix != "" && manifest.GetName() == "" {
+			p.manifest.SetName(fmt.Sprintf("%sx%04d", prefix, i))
+		}
+		proposals = append(proposals, p)
 	}
 	for _, o := range request.Delete {
 		proposals = append(proposals, &proposal{isDelete: true, manifest: &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": o.APIVersion, "kind": o.Kind, "metadata": map[string]any{"namespace": o.Namespace, "name": o.Name},
 		}}})
 	}
-	for i, p := range proposals {
-		if prefix := p.manifest.GetGenerateName(); prefix != "" && p.manifest.GetName() == "" {
-			p.manifest.SetName(fmt.Sprintf("%sx%04d", prefix, i))
-		}
-		if gvk := p.manifest.GroupVersionKind(); gvk.Version == "" || gvk.Kind == "" || p.manifest.GetName() == "" {
-			return nil, fmt.Errorf("object %d of the request needs an apiVersion, a kind and a name", i+1)
+	for _, manifest := range request.Base {
+		if isIdentified(manifest) && !isPackageMetadata(manifest) && !head.has(manifest) {
+			former := &unstructured.Unstructured{Object: withoutStatus(manifest)}
+			proposals = append(proposals, &proposal{isDelete: true, manifest: former, base: former})
 		}
 	}
-	return proposals, nil
+	return proposals
 }
 
-// locate discovers the kind and the namespace of each proposal.
-func (s *session) locate(ctx context.Context, proposals []*proposal) error {
-	kinds := map[schema.GroupVersionKind]store.Kind{}
-	for _, p := range proposals {
-		gvk := p.manifest.GroupVersionKind()
-		if _, ok := kinds[gvk]; !ok {
-			kind, err := store.Resolve(ctx, s.config.Discovery, gvk)
-			if apierrors.IsNotFound(err) {
-				return p.notServed(proposals)
-			}
-			if err != nil {
-				return err
-			}
-			kinds[gvk] = kind
-		}
-		namespace := ""
-		if p.kind = kinds[gvk]; p.kind.Namespaced {
-			namespace = cmp.Or(p.manifest.GetNamespace(), s.request.DefaultNamespace, metav1.NamespaceDefault)
-		}
-		p.manifest.SetNamespace(namespace)
-		p.client = s.config.Dynamic.Resource(p.kind.Resource).Namespace(namespace)
-		if s.requested.Has(keyOf(p.manifest)) {
-			return p.errorf("the object is proposed more than once")
-		}
-		s.requested.Insert(keyOf(p.manifest))
+type manifestIndex map[objectKey][]*unstructured.Unstructured
+
+func indexManifests(manifests []*unstructured.Unstructured) manifestIndex {
+	index := manifestIndex{}
+	for _, m := range manifests {
+		index[keyOf(m)] = append(index[keyOf(m)], m)
 	}
+	return index
+}
+
+func (index manifestIndex) has(manifest *unstructured.Unstructured) bool {
+	return slices.ContainsFunc(index[keyOf(manifest)], func(m *unstructured.Unstructured) bool { return reflect.DeepEqual(m, manifest) })
+}
+
+func isIdentified(manifest *unstructured.Unstructured) bool {
+	gvk := manifest.GroupVersionKind()
+	return gvk.Version != "" && gvk.Kind != "" && manifest.GetName() != ""
+}
+
+// addAll adds the proposals to the session, or sets their errors.
+func (r *proposer) addAll(ctx context.Context, proposals []*proposal) {
+	proposals = r.locateAll(ctx, proposals)
+	r.prefetch(ctx, proposals)
+	workqueue.ParallelizeUntil(ctx, MaxWorkers, len(proposals), func(i int) {
+		proposals[i].err = recovering(ctx, func() error { return r.resolve(ctx, proposals[i]) })
+	})
+	for _, p := range proposals {
+		if p.err == nil && !reflect.DeepEqual(editable(p.before), editable(p.after)) {
+			p.err = r.add(ctx, p)
+		}
+		if p.err != nil {
+			p.change = change{}
+			// A proposed schema can reject a manifest that was valid in the base.
+			p.unchanged = p.unchanged && !r.local.Defines(p.groupKind())
+		}
+	}
+}
+
+// locateAll returns one proposal for each object. The deletion of a manifest of the base becomes the
+// base of the manifest that replaces it, if there is one.
+func (r *proposer) locateAll(ctx context.Context, proposals []*proposal) (located []*proposal) {
+	byKey := map[objectKey]*proposal{}
+	for _, p := range proposals {
+		if p.err = r.locate(ctx, p); p.client == nil {
+			continue
+		}
+		key := keyOf(p.manifest)
+		switch first := byKey[key]; {
+		case first == nil:
+			byKey[key] = p
+			r.requested.Insert(key)
+			located = append(located, p)
+		case first.isDelete && p.isDelete:
+		case p.base != nil:
+			first.base = p.base
+		case first.isDelete != p.isDelete || !reflect.DeepEqual(first.manifest, p.manifest):
+			p.err = invalidf("the object is proposed more than once")
+			p.unchanged = p.unchanged && first.unchanged
+		}
+	}
+	return located
+}
+
+// locate sets the kind, the namespace and the client, unless no version of the kind is served.
+func (r *proposer) locate(ctx context.Context, p *proposal) (err error) {
+	if !isIdentified(p.manifest) {
+		return invalidf("a manifest needs an apiVersion, a kind and a name")
+	}
+	p.kind, err = r.discover(ctx, p.manifest.GroupVersionKind())
+	if apierrors.IsNotFound(err) {
+		return r.notServed(p)
+	}
+	if err != nil {
+		return err
+	}
+	namespace := ""
+	if p.kind.Namespaced {
+		namespace = cmp.Or(p.manifest.GetNamespace(), r.request.DefaultNamespace, metav1.NamespaceDefault)
+	}
+	p.manifest.SetNamespace(namespace)
+	p.client = r.config.Dynamic.Resource(p.kind.Resource).Namespace(namespace)
 	return nil
 }
 
-// notServed returns the error for a proposal of an unknown kind.
-func (p *proposal) notServed(all []*proposal) error {
-	gvk := p.manifest.GroupVersionKind()
-	if slices.ContainsFunc(all, func(other *proposal) bool { return defines(other.manifest, gvk) }) {
-		return p.errorf("%w", ErrKindNotInstalled)
+// discover falls back to another version of the kind. It returns a NotFound error if there is none.
+func (r *proposer) discover(ctx context.Context, gvk schema.GroupVersionKind) (store.Kind, error) {
+	if kind, ok := r.discovered[gvk]; ok {
+		return kind, nil
 	}
-	return p.errorf("the API server does not serve kind %q of %s: correct the manifest, or install the CRD or XRD first",
-		gvk.Kind, gvk.GroupVersion())
-}
-
-// defines reports whether the manifest is a CRD or XRD that serves the kind.
-func defines(manifest *unstructured.Unstructured, gvk schema.GroupVersionKind) bool {
-	group, _, _ := unstructured.NestedString(manifest.Object, "spec", "group")
-	kind, _, _ := unstructured.NestedString(manifest.Object, "spec", "names", "kind")
-	claim, _, _ := unstructured.NestedString(manifest.Object, "spec", "claimNames", "kind")
-	versions, _, _ := unstructured.NestedSlice(manifest.Object, "spec", "versions")
-	return group == gvk.Group && (kind == gvk.Kind || claim == gvk.Kind) && slices.ContainsFunc(versions, func(item any) bool {
-		version, _ := item.(map[string]any)
-		served, _ := version["served"].(bool)
-		return served && version["name"] == gvk.Version
-	})
-}
-
-// resolve sets the proposal's change.
-func (s *session) resolve(ctx context.Context, p *proposal) error {
-	// Informers drop the applied configuration.
-	stored, err := p.client.Get(ctx, p.manifest.GetName(), metav1.GetOptions{})
-	if client.IgnoreNotFound(err) != nil {
-		return p.errorf("cannot read the object: %v", err)
+	kind, err := store.Resolve(ctx, r.config.Discovery, gvk)
+	if apierrors.IsNotFound(err) {
+		switch version, otherErr := store.OtherVersion(ctx, r.config.Discovery, gvk); {
+		case otherErr != nil:
+			err = otherErr
+		case version != "":
+			kind, err = store.Resolve(ctx, r.config.Discovery, gvk.GroupKind().WithVersion(version))
+		}
 	}
 	if err == nil {
-		p.before = stored
-		gitops.AddTrackingKeys(p.manifest, p.before)
+		r.discovered[gvk] = kind
+	}
+	return kind, err
+}
+
+// notServed returns the error for a proposal of an unknown kind or version.
+func (r *proposer) notServed(p *proposal) error {
+	gvk := p.manifest.GroupVersionKind()
+	isPruned := p.isDelete && p.base != nil
+	switch {
+	case p.unchanged, isPruned:
+		return nil
+	case r.served[gvk], r.installs:
+		return fmt.Errorf("the API server does not serve kind %q of %s yet: apply its definition or package first", gvk.Kind, gvk.GroupVersion())
+	}
+	return invalidf("the API server does not serve kind %q of %s: correct the manifest, or install the CRD or XRD first", gvk.Kind, gvk.GroupVersion())
+}
+
+// resolve sets the proposal's change. It is called concurrently.
+func (r *proposer) resolve(ctx context.Context, p *proposal) error {
+	gvk := p.manifest.GroupVersionKind()
+	served, redefined := r.served[gvk]
+	switch {
+	case p.isDelete:
+	case redefined && !served:
+		return invalidf("the proposed definition of its kind does not serve version %q", gvk.Version)
+	case p.kind.GVK != gvk:
+		return r.notServed(p)
+	case p.manifest.Object["sops"] != nil:
+		return errors.New("the manifest is encrypted: decrypt it first")
+	}
+	var err error
+	if p.before, err = r.read(ctx, p); err != nil {
+		return fmt.Errorf("cannot read the object: %w", err)
 	}
 	if p.isDelete {
 		return p.resolveDelete()
 	}
+	if p.before == nil {
+		return r.resolveApply(ctx, p, formerManifest{})
+	}
+	gitops.AddTrackingKeys(p.manifest, p.before)
+	former, recorded := recordedManifest(p.before)
+	if err := r.resolveApply(ctx, p, former.with(p.base)); err != nil {
+		return err
+	}
+	if !recorded && p.base == nil && !p.unchanged {
+		r.checkFormerFields(ctx, p)
+	}
+	return nil
+}
+
+// prefetch lists each kind of XR or claim for which the proposals would read most objects one by one.
+func (r *proposer) prefetch(ctx context.Context, proposals []*proposal) {
+	counts := map[store.Kind]int{}
+	for _, p := range proposals {
+		counts[p.kind]++
+	}
+	for kind, count := range counts {
+		if k := r.kinds[kind.GVK.GroupKind()]; k == nil || !kind.Listable || 2*count < k.informer.Len() {
+			continue
+		}
+		list, err := r.config.Dynamic.Resource(kind.Resource).List(ctx, metav1.ListOptions{})
+		if err != nil {
+			continue // The single reads report it.
+		}
+		for i := range list.Items {
+			r.prefetched[identify(&list.Items[i])] = &list.Items[i]
+		}
+	}
+}
+
+// read returns the stored object, or nil. It bypasses the informers, which drop the applied configuration.
+func (r *proposer) read(ctx context.Context, p *proposal) (*unstructured.Unstructured, error) {
+	isNewKind := r.served[p.kind.GVK] // RBAC may not cover it yet.
+	if stored, ok := r.prefetched[identify(p.manifest)]; ok || isNewKind {
+		return stored, nil
+	}
+	stored, err := p.client.Get(ctx, p.manifest.GetName(), metav1.GetOptions{})
+	return stored, client.IgnoreNotFound(err)
+}
+
+func (r *proposer) resolveApply(ctx context.Context, p *proposal, former formerManifest) error {
 	desired, err := apply.FoldStringData(p.manifest)
 	switch {
 	case err != nil:
 	case p.before == nil:
 		p.after = asCreated(desired)
 	default:
-		p.after, err = mergeManifest(desired, p.before)
+		p.after, err = former.replace(desired, p.before)
 	}
 	if err != nil {
-		return p.invalidf("%s", apierror.Text(err))
+		return invalidf("%s", apierror.Text(err))
 	}
 	if reflect.DeepEqual(editable(p.before), editable(p.after)) {
 		return nil
 	}
-	return s.validate(ctx, p)
+	return r.validate(ctx, p)
 }
 
-// namespaceContents returns the deletions of the XRs and claims in the deleted namespaces.
-func (s *session) namespaceContents(proposals []*proposal) (contents []*proposal) {
-	for _, p := range proposals {
-		name := p.manifest.GetName()
-		if !p.isDelete || keyOf(p.manifest) != namespaceKey(name) {
-			continue
-		}
-		for _, k := range s.kinds {
-			for _, obj := range k.informer.List(name, nil) {
-				if obj.GetNamespace() == name && !s.requested.Has(keyOf(obj)) {
-					contents = append(contents, &proposal{manifest: obj, isDelete: true, kind: k.informer.Kind(), change: deletionOf(obj)})
-				}
-			}
-		}
+// checkFormerFields adds a limit unless the result is the same whichever fields the former manifest had.
+func (r *proposer) checkFormerFields(ctx context.Context, p *proposal) {
+	worst := *p
+	if err := r.resolveApply(ctx, &worst, largestManifest(p.before)); err != nil || !reflect.DeepEqual(editable(p.after), editable(worst.after)) {
+		p.limitf("the stored object has fields that the manifest lacks, and does not record whether its former manifest set them: pass that with --base")
 	}
-	slices.SortFunc(contents, func(a, b *proposal) int { return compareKeys(keyOf(a.manifest), keyOf(b.manifest)) })
-	return contents
 }
 
 func (p *proposal) resolveDelete() error {
-	if p.before == nil {
-		return p.errorf("cannot preview the deletion, because the object does not exist")
+	switch {
+	case p.before == nil && p.base == nil:
+		return invalidf("cannot preview the deletion, because the object does not exist")
+	case p.before == nil:
+	case p.base != nil && isPackaged(p.before):
+		p.warnf("it stays in the cluster, because a package does not delete the objects that its new version omits")
+		p.change = change{}
+	default:
+		p.change = deletionOf(p.before)
 	}
-	p.change = deletionOf(p.before)
 	return nil
 }
 
-// configurationKinds change the behavior of the operator or the API server when they are stored.
-var configurationKinds = []string{
-	"CompositeResourceDefinition", "CustomResourceDefinition", "CompositionRevision", "Function", "Provider", "Configuration",
-	"WatchPolicy", "ProtectionPolicy", "RolloutPolicy",
-}
-
-// warnOfLimits names the effects of a proposal that the preview omits.
-func (s *session) warnOfLimits(p *proposal) {
-	kind := p.kind.GVK.GroupKind()
-	isPlatform := slices.ContainsFunc([]string{"crossplane.io", "crosswatch.io", "k8s.io"}, func(domain string) bool {
-		return strings.HasSuffix(kind.Group, domain)
-	})
-	switch {
-	case s.editsDefinition(p): // See addDefinition.
-	case s.predictsCrossplane() && p.isDelete && kind == v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind(): // See definitionEffects.
-	case isPlatform && slices.Contains(configurationKinds, kind.Kind):
-		p.warnf("the effects of changing or deleting a %s are not previewed, except on XRs that require it", kind.Kind)
-	case p.isDelete && kind == namespaceKey("").Kind:
-		p.warnf("all objects in the namespace would be deleted, but only XRs, claims and their resources are previewed")
-	case p.before != nil && p.after != nil && !s.view.Policy(kind).Differ(p.before, p.after):
-		p.warnf("WatchPolicy %q ignores this change, so it takes effect when each XR is next reconciled", s.view.Policy(kind).Name)
+// add makes the session use a proposal that changes its object.
+func (r *proposer) add(ctx context.Context, p *proposal) (err error) {
+	switch p.groupKind() {
+	case compositionKind:
+		err = r.addComposition(ctx, p)
+	case xrdKind:
+		err = r.addDefinition(ctx, p)
+	case crdKind:
+		err = r.addCRD(ctx, p)
+	case functionKind:
+		err = r.addFunction(ctx, p)
 	}
+	if err != nil {
+		return err
+	}
+	r.proposed[keyOf(p.manifest)] = p.change
+	r.addLimits(ctx, p)
+	return nil
 }
 
-func (s *session) isComposition(p *proposal) bool {
-	return p.kind.GVK.GroupKind() == v1.GroupVersion.WithKind(v1.KindComposition).GroupKind()
+// withEffects adds the changes to XRs and claims that follow from a deleted namespace or from their XRD.
+func (r *proposer) withEffects(proposals []*proposal) []*proposal {
+	var effects []*proposal
+	for _, k := range r.kinds {
+		for _, entry := range k.informer.UnsortedEntries("", nil) {
+			if c, ok := r.effectOn(k, entry); ok {
+				effects = append(effects, &proposal{manifest: c.before, change: c})
+			}
+		}
+	}
+	slices.SortFunc(effects, func(a, b *proposal) int { return compareKeys(keyOf(a.manifest), keyOf(b.manifest)) })
+	replaced := sets.New[objectKey]()
+	for _, p := range effects {
+		r.proposed[keyOf(p.manifest)] = p.change
+		replaced.Insert(keyOf(p.manifest))
+	}
+	for _, p := range proposals {
+		if replaced.Has(keyOf(p.manifest)) {
+			p.change = change{}
+		}
+	}
+	return append(proposals, effects...)
+}
+
+// effectOn deletes an object with its namespace or XRD even if the request keeps its manifest.
+func (r *proposer) effectOn(k *reconciledKind, entry *store.Entry) (change, bool) {
+	key := objectKey{k.gvk.GroupKind(), entry.Key()}
+	_, isProposed := r.proposed[key]
+	cascades := r.proposed.deletes(newKey(xrdKind, "", k.definition.Name)) && r.deletesXRs(k.definition)
+	switch {
+	case r.proposed.deletes(key):
+	case cascades, r.proposed.deletes(namespaceKey(key.Namespace)):
+		return deletionOf(entry.Object()), true
+	case k.redefined && !isProposed:
+		c := change{before: entry.Object()}
+		c.after = r.local.Read(c.before)
+		return c, !reflect.DeepEqual(editable(c.before), editable(c.after))
+	}
+	return change{}, false
 }
 
 func (s *session) addComposition(ctx context.Context, p *proposal) (err error) {
-	if !s.isComposition(p) {
-		return nil
-	}
 	// The reference is immutable, but the proposal may not have been validated.
 	ref, _, _ := unstructured.NestedStringMap(cmp.Or(p.before, p.manifest).Object, "spec", "compositeTypeRef")
 	c := Composition{kind: schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]).GroupKind()}
 	if p.after != nil {
 		c.Object = &v1.Composition{}
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(p.after.Object, c.Object); err != nil {
-			return p.invalidf("%v", err)
+			return invalidf("%v", err)
 		}
 		// The annotation is part of the hash, so a revert is recognized only with its new value.
 		if err := recordApply(c.Object, p.manifest); err != nil {
 			return err
 		}
-		c.Revisions, err = s.config.Revisions(ctx, s.config.Client, c.Object)
+		if c.Revisions, err = s.config.Revisions(ctx, s.config.Client, c.Object); err != nil {
+			return err
+		}
 	}
 	s.compositions[p.manifest.GetName()] = c
-	return err
+	return nil
 }

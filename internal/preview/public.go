@@ -40,16 +40,16 @@ func (b *Sandbox) addPublicInputs(t *model.Trace) {
 			secrets.AddPublic(input)
 		}
 	}
-	composition := newKey(v1.GroupVersion.WithKind(v1.KindComposition).GroupKind(), "", t.Selection.Composition)
+	composition := newKey(compositionKind, "", t.Selection.Composition)
 	secrets.AddPublic(editable(b.walk.proposed[composition].before))
 }
 
 // addPublicManifest adds a manifest that the user has passed, and the Composition that it replaces.
-func (s *session) addPublicManifest(secrets *redact.Redactor, p *proposal) {
-	if !p.isDelete && s.requested.Has(keyOf(p.manifest)) {
+func addPublicManifest(secrets *redact.Redactor, p *proposal) {
+	if !p.isDelete && p.client != nil {
 		secrets.AddPublic(p.manifest.Object)
 	}
-	if s.isComposition(p) {
+	if p.groupKind() == compositionKind {
 		secrets.AddPublic(editable(p.before))
 	}
 }

@@ -22,7 +22,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/preview/localapi"
-	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
 )
 
 const (
@@ -77,6 +76,10 @@ type session struct {
 	requested    sets.Set[objectKey] // includes the objects that would not change
 	proposed     overlay
 	compositions map[string]Composition
+	// reconfigured lists the XRs whose XRD is proposed, or whose Function is deleted.
+	reconfigured []objectKey
+	// installs is true if the proposal may add kinds, versions or functions that the preview cannot use.
+	installs bool
 }
 
 // A reconciledKind is a kind of XR or claim.
@@ -88,8 +91,8 @@ type reconciledKind struct {
 	isClaim    bool
 	// informer has all objects of the kind. It is nil in a Trial, which reads only the kinds that it visits.
 	informer *store.Informer
-	// proposed is set if definition is a proposed XRD.
-	proposed *schemachange.Change
+	// redefined is true if definition is a proposed XRD.
+	redefined bool
 }
 
 // newSession returns a session whose view the caller must close.

@@ -4,8 +4,6 @@
 package preview
 
 import (
-	"errors"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
@@ -66,14 +64,6 @@ type Problem struct {
 // in "Previewed". It is called on the goroutine that started the preview.
 type Progress func(action string, done, total int)
 
-// An InvalidError reports a proposed object that the API server or the operator would reject.
-type InvalidError struct{ Err error }
-
-func (e InvalidError) Error() string { return e.Err.Error() }
-
-// ErrKindNotInstalled means that a Request both defines and uses a kind.
-var ErrKindNotInstalled = errors.New("the same change defines its kind: apply the CRD or XRD first")
-
 // An XRDiff predicts the next reconcile of an XR or claim.
 type XRDiff struct {
 	XR queryv1alpha1.ObjectReference
@@ -128,7 +118,8 @@ type ResourceChange struct {
 	Before map[string]any
 	After  map[string]any
 	// Effect is set for a removed object: "Destroys", "Orphans" if it or its external resource stays, or
-	// "Deletes" for an XR, a claim or a Usage. For an object with Holds, it is the effect once they have ended.
+	// "Deletes" for an XR, a claim, a Usage or proposed configuration, such as a Composition.
+	// For an object with Holds, it is the effect once they have ended.
 	Effect string
 	// Holds lists the reasons for which an XR would keep a removed object: "IncompleteInputs", "Shared"
 	// or "Protected". With the first of them, Before can be nil.

@@ -6,6 +6,7 @@ package preview
 import (
 	"context"
 	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 	"sync"
@@ -129,9 +130,9 @@ func (s *session) validate(ctx context.Context, p *proposal) error {
 		p.after = admitted
 		return nil
 	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err), apierrors.IsForbidden(err), apierror.IsWebhookDenial(err):
-		return p.invalidf("%s", p.rejection(err))
+		return invalidf("%s", p.rejection(err))
 	}
-	return p.errorf("cannot validate the manifest: %s", p.rejection(err))
+	return fmt.Errorf("cannot validate the manifest: %s", p.rejection(err))
 }
 
 // rejection returns the text of an error, which can quote the whole object, without Secret values.

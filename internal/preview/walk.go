@@ -165,9 +165,6 @@ func (w *walk) newSandbox(ctx context.Context, key objectKey) (*Sandbox, error) 
 			box.Stored = nil
 		}
 	}
-	if k.proposed != nil && box.Object != nil {
-		box.Object = k.proposed.Apply(box.Object)
-	}
 	box.initial = box.Object
 	return box, nil
 }

@@ -80,6 +80,23 @@ func (v *View) Probe(ctx context.Context, ref dependency.Reference, checkAccess 
 	return v.manager.Probe(ctx, ref, checkAccess)
 }
 
+// AddEmptyKind makes the View serve a kind that the API server does not, without any objects.
+func (v *View) AddEmptyKind(kind store.Kind) {
+	v.scopes.Store(kind.GVK, kind.Namespaced)
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.private[kind.GVK] = sync.OnceValues(func() (*store.Informer, error) {
+		// A stopped informer sends no request, and can still be read.
+		stopped, cancel := context.WithCancel(v.ctx)
+		cancel()
+		informer, err := store.Start(stopped, v.manager.clients, kind, v.manager.policy(kind.GVK), make(firstFailure), v.manager.timing)
+		if err == nil {
+			informer.Stop()
+		}
+		return informer, err
+	})
+}
+
 // Scope is like Manager.Scope, but discovers each served kind once.
 func (v *View) Scope(ctx context.Context, gvk schema.GroupVersionKind) (namespaced, known bool) {
 	if found, ok := v.scopes.Load(gvk); ok {

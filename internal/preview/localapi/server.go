@@ -16,6 +16,7 @@ import (
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/dynamic"
@@ -51,6 +52,17 @@ func (s *Server) Define(crd *extv1.CustomResourceDefinition) error {
 func (s *Server) Defines(kind schema.GroupKind) bool {
 	_, ok := s.defined.Load(kind)
 	return ok
+}
+
+// Read returns a copy of a stored object, pruned and defaulted with the schemas that were passed to Define.
+func (s *Server) Read(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	obj = obj.DeepCopy()
+	if versions, ok := s.defined.Load(obj.GroupVersionKind().GroupKind()); ok {
+		if version, err := versions.(servedVersions).get(obj.GroupVersionKind()); err == nil {
+			version.read(obj.Object)
+		}
+	}
+	return obj
 }
 
 func (s *Server) strategyOf(ctx context.Context, kind store.Kind) (strategy, error) {

@@ -20,7 +20,6 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -135,18 +134,8 @@ func (s versionSchema) served(spec any) any {
 	return spec
 }
 
-// Apply returns the object with the spec that its version has after the change. It does not modify
-// the object, but may return it.
-func (c Change) Apply(obj *unstructured.Unstructured) *unstructured.Unstructured {
-	for _, t := range c.transitions {
-		if t.to.name == obj.GroupVersionKind().Version {
-			obj = obj.DeepCopy()
-			obj.Object[fieldSpec] = t.to.served(obj.Object[fieldSpec])
-			break
-		}
-	}
-	return obj
-}
+// ChangesDefaults reports whether a field of the spec gains, loses or changes its default.
+func (c Change) ChangesDefaults() bool { return changedFields(c).defaults.Len() > 0 }
 
 // IsEmpty reports whether the present CRD has the XRD's schemas for spec.
 func (c Change) IsEmpty() bool { return len(c.transitions) == 0 }

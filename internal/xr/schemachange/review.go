@@ -45,12 +45,7 @@ func Load(ctx context.Context, client dynamic.Interface, xrd *v1.CompositeResour
 // Review returns the erasures, and warnings about the effects that the operator does not refuse.
 // They quote no value of an object. After an error, the results are valid but incomplete.
 func Review(ctx context.Context, source Source, changes []Change) (_ Erasures, warnings []string, _ error) {
-	fields := fieldChanges{sets.New[string](), sets.New[string]()}
-	for _, c := range changes {
-		for _, t := range c.transitions {
-			fields.add(fieldSpec, t.from.structural, t.to.structural)
-		}
-	}
+	fields := changedFields(changes...)
 	warn := func(format, list string) {
 		if list != "" {
 			warnings = append(warnings, fmt.Sprintf(format, list))
@@ -93,6 +88,16 @@ func newlyInvalid(_ Change, t transition) inspector {
 
 // fieldChanges holds phrases of the form "PATH from OLD to NEW".
 type fieldChanges struct{ defaults, types sets.Set[string] }
+
+func changedFields(changes ...Change) fieldChanges {
+	fields := fieldChanges{sets.New[string](), sets.New[string]()}
+	for _, c := range changes {
+		for _, t := range c.transitions {
+			fields.add(fieldSpec, t.from.structural, t.to.structural)
+		}
+	}
+	return fields
+}
 
 func (f fieldChanges) add(path string, from, to *structuralschema.Structural) {
 	if to == nil {

@@ -6,10 +6,12 @@
 package plugin
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -38,10 +40,7 @@ spec:
 	}
 
 	const misspelled = "flagsihp: {type: string}"
-	_, err := env.tryDiff(t.Context(), proposeApply(xrd(misspelled, "")))
-	if !isInvalid(err) || !strings.Contains(err.Error(), "would erase spec.flagship from 1 XR") {
-		t.Errorf("got the error %v, want the operator's refusal", err)
-	}
+	env.expectInvalid(proposeApply(xrd(misspelled, "")), "would erase spec.flagship from 1 XR")
 	allowed := xrd(misspelled, "spec.flagship")
 	env.expect(proposeApply(allowed), "removed flagship", "")
 	expectWarning(allowed, "erases spec.flagship from 1 XR")
@@ -50,5 +49,16 @@ spec:
 	env.expect(proposeApply(defaulted), "", "added flagship")
 	env.expect(proposeApply(defaulted, env.composition("teal")), "modified flagship", "added flagship")
 	expectWarning(defaulted, `default of spec.flagship from none to "small"`)
-	expectWarning(defaulted, "cannot tell a present default from a stored value")
+
+	// The XRs may not have been written since the field was added.
+	withTier := func(tier string) *unstructured.Unstructured {
+		return xrd("flagship: {type: string}, tier: {type: string, default: "+tier+"}", "")
+	}
+	env.Must(env.Client.Patch(t.Context(), withTier("basic"), client.Merge))
+	env.Eventually("the doubt about the default", func() (bool, string) {
+		result, err := env.tryDiff(t.Context(), proposeApply(withTier("premium")))
+		env.Must(err)
+		problems := fmt.Sprint(result.Incomplete)
+		return strings.Contains(problems, "have stored a former default"), problems
+	})
 }

@@ -29,21 +29,12 @@ func TestDiffOfARepositoryIgnoresTrackingAndReportsWhatItCannotPreview(t *testin
 		r.stdin = string(data)
 	}
 	propose(xr)
-	r.expect("diff -f -", cli.ExitOK, "0 modified")
+	r.expect("diff -f -", cli.ExitOK, "Verdict: no changes")
 
 	composition := env.composition("")
 	env.Must(unstructured.SetNestedSlice(composition.Object, []any{env.ParseYAML("{step: new, functionRef: {name: added}}")}, "spec", "pipeline"))
 	propose(composition)
-	r.expect("diff -f -", cli.ExitFailure, "1 failed")
+	r.expect("diff -f -", cli.ExitFailure, "Verdict: fails")
 	r.stdin += "---\n{apiVersion: pkg.crossplane.io/v1, kind: Function, metadata: {name: added}, spec: {package: 'example.org/team/added:v1'}}"
-	r.expect("diff -f -", cli.ExitIncomplete, "Cannot preview 1 of 1 XRs")
-
-	r.stdin = "apiVersion: example.org/v1\nkind: Novel\nmetadata: {name: a}\n"
-	r.expect("diff -f -", cli.ExitFailure)
-	r.stdin += `---
-apiVersion: apiextensions.crossplane.io/v2
-kind: CompositeResourceDefinition
-metadata: {name: novels.example.org}
-spec: {group: example.org, names: {kind: Novel, plural: novels}, versions: [{name: v1, served: true, referenceable: true}]}`
-	r.expect("diff -f - -o json", cli.ExitIncomplete, `"cannotPreview": true`)
+	r.expect("diff -f -", cli.ExitIncomplete, "Verdict: incomplete")
 }

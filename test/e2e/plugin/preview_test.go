@@ -8,7 +8,6 @@ package plugin
 import (
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -226,20 +225,10 @@ func TestPreviewProtectsSecrets(t *testing.T) {
 func TestPreviewRejectsBadInput(t *testing.T) {
 	env := newPreviewEnv(t, "InvalidFleet")
 	site := env.site("east", "blue", nil)
-	for want, tc := range map[string]struct {
-		request preview.Request
-		invalid bool
-	}{
-		"more than once": {proposeApply(site, site), false},
-		"does not exist": {proposeDelete(site), false},
-		"does not serve": {proposeApply(env.Object(schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Typo"}, "a")), false},
-		"Sometimes":      {proposeApply(env.xr("a", map[string]any{"crossplane": map[string]any{"compositionUpdatePolicy": "Sometimes"}})), true},
-	} {
-		_, err := env.tryDiff(t.Context(), tc.request)
-		if err == nil || isInvalid(err) != tc.invalid || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want an error with %q", err, want)
-		}
-	}
+	env.expectInvalid(proposeApply(site, env.site("east", "green", nil)), "more than once")
+	env.expectInvalid(proposeDelete(site), "does not exist")
+	env.expectInvalid(proposeApply(env.Object(schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Typo"}, "a")), "does not serve")
+	env.expectInvalid(proposeApply(env.xr("a", map[string]any{"crossplane": map[string]any{"compositionUpdatePolicy": "Sometimes"}})), "Sometimes")
 	env.Eventually("an invalid composed resource", func() (bool, string) {
 		got := env.diff(proposeApply(env.xr("a", map[string]any{"flagship": true})))
 		return len(got) == 1 && strings.Contains(got[0].Error, "spec.size"), fmt.Sprint(got)
@@ -248,13 +237,18 @@ func TestPreviewRejectsBadInput(t *testing.T) {
 	stored := env.xr("stored", map[string]any{"team": "private"})
 	env.apply(stored)
 	stored.Object["spek"] = "typo"
-	_, err := env.tryDiff(t.Context(), proposeApply(stored))
-	if !isInvalid(err) || !strings.Contains(err.Error(), `unknown field "spek"`) || strings.Contains(err.Error(), "private") {
-		t.Errorf("got %v, want the unknown field without the object's content", err)
+	if message := env.expectInvalid(proposeApply(stored), `unknown field "spek"`); strings.Contains(message, "private") {
+		t.Errorf("got %q, want the unknown field without the object's content", message)
 	}
 }
 
-func isInvalid(err error) bool {
-	_, ok := errors.AsType[preview.InvalidError](err)
-	return ok
+// expectInvalid returns the message for the request's only invalid manifest.
+func (env *previewEnv) expectInvalid(request preview.Request, want string) string {
+	env.T.Helper()
+	result, err := env.tryDiff(env.T.Context(), request)
+	env.Must(err)
+	if len(result.Invalid) != 1 || !strings.Contains(result.Invalid[0].Message, want) {
+		env.T.Fatalf("got the invalid manifests %v, want one with %q", result.Invalid, want)
+	}
+	return result.Invalid[0].Message
 }

@@ -1,0 +1,189 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+)
+
+// dataFields are the contents of a ConfigMap or Secret.
+var dataFields = []string{"data", "binaryData"}
+
+// A configuration describes a kind that changes the behavior of the engine, a function or the API server.
+type configuration struct {
+	// previewed is true if the preview shows the effects of all changes.
+	previewed bool
+	// additive is true if a new object affects only the objects that refer to it.
+	additive bool
+	// installs is true if an object adds kinds, whose objects are deleted with it.
+	installs bool
+}
+
+const admissionGroup = "admissionregistration.k8s.io"
+
+var activationKind = schema.GroupKind{Group: v1.Group, Kind: "ManagedResourceActivationPolicy"}
+
+var configurations = map[schema.GroupKind]configuration{
+	compositionKind: {previewed: true},
+	xrdKind:         {previewed: true},
+	activationKind:  {previewed: true}, // It never deactivates a kind.
+	functionKind:    {additive: true},
+	crdKind:         {additive: true, installs: true},
+
+	{Group: v1.Group, Kind: "EnvironmentConfig"}:         {previewed: true},
+	{Group: v1.Group, Kind: "CompositionRevision"}:       {},
+	{Group: v1.Group, Kind: "ManagedResourceDefinition"}: {additive: true, installs: true},
+
+	{Group: functionKind.Group, Kind: "Provider"}:                {additive: true, installs: true},
+	{Group: functionKind.Group, Kind: "ProviderRevision"}:        {installs: true},
+	{Group: functionKind.Group, Kind: "Configuration"}:           {installs: true},
+	{Group: functionKind.Group, Kind: "ConfigurationRevision"}:   {installs: true},
+	{Group: functionKind.Group, Kind: "FunctionRevision"}:        {},
+	{Group: functionKind.Group, Kind: "DeploymentRuntimeConfig"}: {additive: true},
+	{Group: functionKind.Group, Kind: "ImageConfig"}:             {},
+
+	{Group: v1alpha1.GroupVersion.Group, Kind: "WatchPolicy"}:      {},
+	{Group: v1alpha1.GroupVersion.Group, Kind: "ProtectionPolicy"}: {},
+	{Group: v1alpha1.GroupVersion.Group, Kind: "RolloutPolicy"}:    {},
+
+	{Group: admissionGroup, Kind: "ValidatingAdmissionPolicy"}:        {},
+	{Group: admissionGroup, Kind: "ValidatingAdmissionPolicyBinding"}: {},
+	{Group: admissionGroup, Kind: "ValidatingWebhookConfiguration"}:   {},
+	{Group: admissionGroup, Kind: "MutatingAdmissionPolicy"}:          {},
+	{Group: admissionGroup, Kind: "MutatingAdmissionPolicyBinding"}:   {},
+	{Group: admissionGroup, Kind: "MutatingWebhookConfiguration"}:     {},
+}
+
+// installsKinds reports whether objects of the kind can add kinds or functions that the preview does not know.
+func installsKinds(kind schema.GroupKind) bool {
+	isPackage := kind != crdKind && configurations[kind].installs
+	return isPackage || kind == activationKind
+}
+
+// changesAny reports whether the change affects one of the top-level fields.
+func (c change) changesAny(fields ...string) bool {
+	before, after := editable(c.before), editable(c.after)
+	return slices.ContainsFunc(fields, func(name string) bool { return !reflect.DeepEqual(before[name], after[name]) })
+}
+
+// addLimits names the effects of a proposal that the preview omits.
+func (r *proposer) addLimits(ctx context.Context, p *proposal) {
+	kind := p.groupKind()
+	if c, ok := configurations[kind]; ok && p.changesAny("spec", "webhooks") {
+		p.harmless = p.isDelete && !c.installs && p.delay == ""
+		if installsKinds(kind) && !p.isDelete && !p.unchanged {
+			r.installs = true
+		}
+		switch {
+		case c.previewed, c.additive && p.before == nil, kind == functionKind && p.isDelete:
+		case kind == functionKind:
+			p.limitf("the preview calls the running function: to preview another version, install it under another name")
+		default:
+			p.limitf("the effects of a %s on XRs cannot be previewed", kind.Kind)
+		}
+	}
+	switch kind {
+	case schema.GroupKind{Kind: "ConfigMap"}, schema.GroupKind{Kind: "Secret"}:
+		r.checkFunctionPods(ctx, p)
+	case schema.GroupKind{Group: rbacv1.GroupName, Kind: "ClusterRole"}:
+		if revokes(engineRules(p.before), engineRules(p.after)) {
+			p.limitf("the engine would lose permissions, and the preview does not check which ones XRs need")
+		}
+	case namespaceKey("").Kind:
+		if p.isDelete {
+			p.warnf("all objects in the namespace would be deleted, but only XRs, claims and their resources are previewed")
+		}
+	}
+	if p.before != nil && p.after != nil && !r.view.Policy(kind).Differ(p.before, p.after) {
+		p.warnf("WatchPolicy %q ignores this change, so it takes effect when each XR is next reconciled", r.view.Policy(kind).Name)
+	}
+}
+
+// engineRules returns the rules that a ClusterRole, which may be nil, adds to the engine's role.
+func engineRules(obj *unstructured.Unstructured) []rbacv1.PolicyRule {
+	var role rbacv1.ClusterRole
+	if obj == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(obj.Object, &role) != nil {
+		return nil
+	}
+	if role.Labels["rbac.crossplane.io/aggregate-to-crossplane"] != "true" && role.Labels["crosswatch.io/aggregate-to-crosswatch"] != "true" {
+		return nil
+	}
+	return role.Rules
+}
+
+// revokes reports whether a former rule is not part of any one new rule.
+func revokes(before, after []rbacv1.PolicyRule) bool {
+	covers := func(a, b []string) bool { return slices.Contains(a, "*") || sets.New(a...).HasAll(b...) }
+	return slices.ContainsFunc(before, func(old rbacv1.PolicyRule) bool {
+		return !slices.ContainsFunc(after, func(rule rbacv1.PolicyRule) bool {
+			return covers(rule.APIGroups, old.APIGroups) && covers(rule.Resources, old.Resources) && covers(rule.Verbs, old.Verbs) &&
+				slices.Equal(rule.ResourceNames, old.ResourceNames)
+		})
+	})
+}
+
+// checkFunctionPods adds a limit for each function whose pod reads a changed ConfigMap or Secret.
+func (r *proposer) checkFunctionPods(ctx context.Context, p *proposal) {
+	if !p.changesAny(dataFields...) {
+		return
+	}
+	namespace := p.manifest.GetNamespace()
+	if _, ok := r.deployments[namespace]; !ok {
+		list, err := r.config.Dynamic.Resource(appsv1.SchemeGroupVersion.WithResource("deployments")).Namespace(namespace).List(ctx, metav1.ListOptions{})
+		if err != nil {
+			p.limitf("cannot check whether a function's pod reads it: %v", err)
+			return
+		}
+		r.deployments[namespace] = list.Items
+	}
+	for _, d := range r.deployments[namespace] {
+		name, _, _ := unstructured.NestedString(d.Object, "spec", "template", "metadata", "labels", pkgv1.LabelFunction)
+		if name != "" && podInputs(d.Object["spec"]).Has(p.manifest.GetKind()+"/"+p.manifest.GetName()) {
+			p.limitf("the pod of Function %q reads it, and the preview calls the running pod", name)
+		}
+	}
+}
+
+// podInputs returns the ConfigMaps and Secrets in the volumes and environment of a Deployment's spec, as "Kind/name".
+func podInputs(spec any) sets.Set[string] {
+	kinds := map[string]string{
+		"configMap": "ConfigMap", "configMapRef": "ConfigMap", "configMapKeyRef": "ConfigMap",
+		"secret": "Secret", "secretRef": "Secret", "secretKeyRef": "Secret",
+	}
+	inputs := sets.New[string]()
+	var visit func(field string, value any)
+	visit = func(field string, value any) {
+		switch value := value.(type) {
+		case []any:
+			for _, item := range value {
+				visit(field, item)
+			}
+		case map[string]any:
+			if kind, ok := kinds[field]; ok {
+				inputs.Insert(fmt.Sprintf("%s/%v", kind, cmp.Or(value["name"], value["secretName"])))
+			}
+			for name, nested := range value {
+				visit(name, nested)
+			}
+		}
+	}
+	visit("", spec)
+	return inputs
+}
