@@ -37,7 +37,6 @@ validation:
 nav:
 - Home: README.md
 - Get started:
-  - Previewing a change on Crossplane: start/preview-crossplane.md
   - Tutorial: start/getting-started.md
   - Demos: start/demo.md
   - start/install.md
