@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -53,8 +54,10 @@ func TestLocalWritesEqualDryRuns(t *testing.T) {
 	env.Must(yaml.Unmarshal(data, &cases))
 	env.Create(cases.CRD)
 	ctx := t.Context()
-	objects := dynamic.NewForConfigOrDie(env.Cluster.Plane.AdminConfig())
-	disco := discovery.NewDiscoveryClientForConfigOrDie(env.Cluster.Plane.AdminConfig())
+	cfg := env.Cluster.Plane.AdminConfig()
+	cfg.WarningHandler = rest.NoWarnings{}
+	objects := dynamic.NewForConfigOrDie(cfg)
+	disco := discovery.NewDiscoveryClientForConfigOrDie(cfg)
 	local := localapi.New(objects, disco)
 	dryRun := []string{metav1.DryRunAll}
 

@@ -6,7 +6,7 @@
 package plugin
 
 import (
-	"fmt"
+	"encoding/json"
 	"regexp"
 	"strings"
 	"testing"
@@ -139,8 +139,10 @@ func TestDiffShowsNamesAndTemplatesThatOccurInASecret(t *testing.T) {
 
 	result, err := env.tryDiff(t.Context(), proposeApply(env.composition("user=shop_admin")))
 	env.Must(err)
-	text := fmt.Sprint(result.Proposed, result.XRs)
-	if strings.Count(text, "color:user=shop_admin") != 2 || !strings.Contains(text, "name:orders-database") || !strings.Contains(text, "size:[redacted]") {
+	encoded, err := json.Marshal(result)
+	env.Must(err)
+	text := string(encoded)
+	if strings.Count(text, `"color":"user=shop_admin"`) != 2 || !strings.Contains(text, `"name":"orders-database","namespace"`) || !strings.Contains(text, `"size":"[redacted]"`) {
 		t.Errorf("want the Composition's and the Gadget's text, the name and a hidden password, got %s", text)
 	}
 	if strings.Contains(text, password) {

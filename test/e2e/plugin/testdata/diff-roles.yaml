@@ -1,9 +1,10 @@
-# No provider has installed the kind Release, so no view role covers it.
+# No provider has installed these kinds, so no view role covers them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata: {name: diff-releases, labels: {crosswatch.io/aggregate-to-diff: "true"}}
+metadata: {name: diff-providers, labels: {crosswatch.io/aggregate-to-diff: "true"}}
 rules:
 - {apiGroups: [helm.m.crossplane.io], resources: [releases], verbs: [get, list, watch]}
+- {apiGroups: [s3.aws.m.upbound.io], resources: [buckets], verbs: [get, list, watch]}
 ---
 # The user "reader" may read Apps, but neither their resources nor the other XRs.
 apiVersion: rbac.authorization.k8s.io/v1
