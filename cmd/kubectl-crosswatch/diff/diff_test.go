@@ -11,6 +11,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
@@ -273,6 +274,33 @@ func TestEachFormatShowsLostKeys(t *testing.T) {
 			if !strings.Contains(stdout, want) {
 				t.Errorf("the output of %q lacks %q:\n%s", args, want, stdout)
 			}
+		}
+	}
+}
+
+func TestAChangeToAnUnlistedKustomizationIsIncomplete(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, dir := range []string{"old", "new"} {
+		must(t, os.CopyFS(dir, fstest.MapFS{
+			"Kustomization":     {Data: []byte("configMapGenerator: [{name: root}]")},
+			"app/Kustomization": {Data: []byte("configMapGenerator: [{name: " + dir + "}]")},
+		}))
+	}
+	for args, want := range map[string]bool{
+		"-f new":                            true,
+		"-f new --base old":                 true,
+		"-f old --base old":                 false,
+		"-f new,new/app --base old,old/app": false,
+		"-f new/Kustomization":              false,
+	} {
+		c := &command{Printer: Printer{Options: cli.NewOptions(genericiooptions.IOStreams{})}}
+		cmd := &cobra.Command{}
+		c.addFlags(cmd)
+		must(t, cmd.ParseFlags(strings.Fields(args)))
+		found, err := c.readManifests()
+		must(t, err)
+		if (len(found.Incomplete) > 0) != want || len(found.Invalid) > 0 {
+			t.Errorf("%s: got %+v, want incomplete=%t", args, found, want)
 		}
 	}
 }

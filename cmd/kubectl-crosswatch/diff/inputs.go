@@ -48,6 +48,11 @@ func (c *command) readManifests() (preview.Result, error) {
 	for _, err := range base.Errors {
 		found.Incomplete = append(found.Incomplete, preview.Problem{Message: "--base: " + err.Error()})
 	}
+	for _, path := range slices.Concat(head.Unlisted(base), base.Unlisted(head)) {
+		found.Incomplete = append(found.Incomplete, preview.Problem{
+			Message: path + ": the kustomization above it does not include it: pass each kustomization file that you apply",
+		})
+	}
 	if len(head.Errors) > 0 {
 		found.Incomplete = append(found.Incomplete, withholdRemovals(&c.request)...)
 	}

@@ -6,10 +6,13 @@ package manifest
 import (
 	"bytes"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
@@ -26,6 +29,7 @@ func (r *Repository) addKustomizations(paths []string) sets.Set[string] {
 	for _, path := range paths {
 		disk := recordingDisk{FileSystem: filesys.MakeFsOnDisk(), read: sets.New[string]()}
 		outputs[path], errs[path] = build(disk, path)
+		r.built.Insert(disk.read.UnsortedList()...)
 		inputs := disk.read.Delete(realPath(path)).UnsortedList()
 		included.Insert(inputs...)
 		if errs[path] == nil {
@@ -41,6 +45,41 @@ func (r *Repository) addKustomizations(paths []string) sets.Set[string] {
 		}
 	}
 	return included
+}
+
+func isKustomization(path string) bool {
+	return slices.Contains(konfig.RecognizedKustomizationFileNames(), filepath.Base(path))
+}
+
+func (r *Repository) findNested(kustomization string) {
+	dir := filepath.Dir(kustomization)
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, err error) error {
+		if path := filepath.Join(dir, name); isKustomization(path) && path != kustomization {
+			r.nested = append(r.nested, path)
+		}
+		return err
+	})
+	if err != nil {
+		r.Errors = append(r.Errors, fmt.Errorf("%s: %w", dir, err))
+	}
+}
+
+// Unlisted returns the nested kustomization files that no other one includes, unless other has a
+// nested one with the same output. They may be unused, or a GitOps tool may apply them separately.
+func (r *Repository) Unlisted(other *Repository) []string {
+	unlisted := slices.DeleteFunc(slices.Clone(r.nested), func(path string) bool { return r.built.Has(realPath(path)) })
+	if len(unlisted) == 0 {
+		return nil
+	}
+	outputOf := func(path string) string {
+		output, _ := build(filesys.MakeFsOnDisk(), path) // One that does not build applies nothing.
+		return string(output)
+	}
+	known := sets.New("")
+	for _, path := range other.nested {
+		known.Insert(outputOf(path))
+	}
+	return slices.DeleteFunc(unlisted, func(path string) bool { return known.Has(outputOf(path)) })
 }
 
 // build returns a YAML stream. It is empty for a Component, which only modifies other kustomizations.

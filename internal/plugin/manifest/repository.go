@@ -28,13 +28,17 @@ type Repository struct {
 	Errors []error
 
 	encoded sets.Set[string]
+	// nested has the kustomization files below another kustomization's directory.
+	nested []string
+	// built has the real paths of the files that the added kustomizations have read.
+	built sets.Set[string]
 }
 
 // ReadRepository reads files, kustomizations, directories and, for "-", stdin. It searches a
 // directory recursively for kustomizations and for YAML and JSON files with manifests, and omits
 // those that a kustomization includes. It fails only if one of the paths cannot be opened.
 func ReadRepository(stdin io.Reader, paths ...string) (*Repository, error) {
-	r := &Repository{encoded: sets.New[string]()}
+	r := &Repository{encoded: sets.New[string](), built: sets.New[string]()}
 	for _, path := range paths {
 		if err := r.addPath(stdin, path); err != nil {
 			return nil, err
@@ -59,8 +63,8 @@ func (r *Repository) addPath(stdin io.Reader, path string) error {
 		return err
 	case info.IsDir():
 		r.addDirectory(path)
-	case slices.Contains(konfig.RecognizedKustomizationFileNames(), filepath.Base(path)):
-		r.addDirectory(filepath.Dir(path))
+	case isKustomization(path):
+		r.addKustomizations([]string{path})
 	default:
 		r.add(path, readDocuments(file))
 	}
@@ -71,6 +75,9 @@ func (r *Repository) addDirectory(dir string) {
 	found := &search{visited: sets.New[string]()}
 	found.visit(dir)
 	r.Errors = append(r.Errors, found.errs...)
+	for _, path := range found.kustomizations {
+		r.findNested(path)
+	}
 	included := r.addKustomizations(found.kustomizations)
 	for _, path := range found.files {
 		if !included.Has(realPath(path)) {
