@@ -41,7 +41,8 @@ func TestPluginFollowsRolloutOfAnotherShard(t *testing.T) {
 	env.runPlugin(pluginCase{line: status, want: []string{"Complete"}})
 
 	proposal := fmt.Sprintf("apiVersion: apiextensions.crossplane.io/v1\nkind: Composition\nmetadata: {name: %s}\n"+
-		"spec: {pipeline: [{step: convoy, functionRef: {name: convoy}, input: {apiVersion: example.org/v1, kind: Input}}]}", composition.Name)
+		"spec: {compositeTypeRef: {apiVersion: %s, kind: %s}, mode: Pipeline, "+
+		"pipeline: [{step: convoy, functionRef: {name: convoy}, input: {apiVersion: example.org/v1, kind: Input}}]}", composition.Name, kind.GroupVersion(), kind.Kind)
 	env.runPlugin(pluginCase{line: "diff -f -", stdin: proposal, want: []string{"+++ Gadget/b ", "1 changed, 1 unchanged"}})
 
 	t.Log("While the shard is down, the previous outcome is not reported.")
