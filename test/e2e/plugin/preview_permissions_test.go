@@ -75,7 +75,9 @@ func (c *rehearsalCluster) checkShippedRole(t *testing.T) {
 		framework.Must(t, err)
 		return result
 	}
-	for _, manifests := range [][]string{{withEdits, withNewPassword, withoutVolume, withoutPersistence, withToken}, {withRename, withNewRevision}} {
+	// The function gives a random password to a new ConfigMap that has no data.
+	rename := strings.Replace(withRename, "{name: dropped}", "{name: dropped}, data: {size: small}", 1)
+	for _, manifests := range [][]string{{withEdits, withNewPassword, withoutVolume, withoutPersistence, withToken}, {rename, withNewRevision}} {
 		want := diff(c.plane.AdminConfig(), manifests...)
 		got := diff(reader, manifests...)
 		if want.AdmissionSkipped || !got.AdmissionSkipped || len(got.XRs) == 0 {
