@@ -21,11 +21,11 @@ import (
 // readManifests adds -f and --base to the request. The result has the problems of the files.
 func (c *command) readManifests() (preview.Result, error) {
 	var found preview.Result
-	head, err := manifest.ReadRepository(c.In, c.files...)
+	head, err := manifest.ReadRepository(c.In, c.files, c.base)
 	if err != nil {
 		return found, err
 	}
-	base, err := manifest.ReadRepository(c.In, c.base...)
+	base, err := manifest.ReadRepository(c.In, c.base, c.files)
 	if err != nil {
 		return found, fmt.Errorf("--base: %w", err)
 	}

@@ -53,8 +53,12 @@ func isKustomization(path string) bool {
 
 func (r *Repository) findNested(kustomization string) {
 	dir := filepath.Dir(kustomization)
-	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, err error) error {
-		if path := filepath.Join(dir, name); isKustomization(path) && path != kustomization {
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		path := filepath.Join(dir, name)
+		if name != "." && entry.IsDir() && r.excluded.Has(realPath(path)) {
+			return fs.SkipDir
+		}
+		if isKustomization(path) && path != kustomization {
 			r.nested = append(r.nested, path)
 		}
 		return err

@@ -32,13 +32,19 @@ type Repository struct {
 	nested []string
 	// built has the real paths of the files that the added kustomizations have read.
 	built sets.Set[string]
+	// excluded has the real paths that the search of a directory skips.
+	excluded sets.Set[string]
 }
 
 // ReadRepository reads files, kustomizations, directories and, for "-", stdin. It searches a
 // directory recursively for kustomizations and for YAML and JSON files with manifests, and omits
-// those that a kustomization includes. It fails only if one of the paths cannot be opened.
-func ReadRepository(stdin io.Reader, paths ...string) (*Repository, error) {
-	r := &Repository{encoded: sets.New[string](), built: sets.New[string]()}
+// those that a kustomization includes. The search skips the excluded paths, such as a checkout of
+// another commit. It fails only if one of the paths cannot be opened.
+func ReadRepository(stdin io.Reader, paths, excluded []string) (*Repository, error) {
+	r := &Repository{encoded: sets.New[string](), built: sets.New[string](), excluded: sets.New[string]()}
+	for _, path := range excluded {
+		r.excluded.Insert(realPath(path))
+	}
 	for _, path := range paths {
 		if err := r.addPath(stdin, path); err != nil {
 			return nil, err
@@ -72,7 +78,7 @@ func (r *Repository) addPath(stdin io.Reader, path string) error {
 }
 
 func (r *Repository) addDirectory(dir string) {
-	found := &search{visited: sets.New[string]()}
+	found := &search{visited: sets.New[string](), excluded: r.excluded}
 	found.visit(dir)
 	r.Errors = append(r.Errors, found.errs...)
 	for _, path := range found.kustomizations {
@@ -142,6 +148,7 @@ type search struct {
 	kustomizations []string
 	errs           []error
 	visited        sets.Set[string]
+	excluded       sets.Set[string]
 }
 
 func (s *search) visit(dir string) {
@@ -166,6 +173,9 @@ func (s *search) visit(dir string) {
 	}
 	for _, entry := range entries {
 		path := filepath.Join(dir, entry.Name())
+		if s.excluded.Has(realPath(path)) {
+			continue
+		}
 		if info, err := os.Stat(path); err == nil && info.IsDir() {
 			s.visit(path)
 		} else if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path)) {

@@ -26,6 +26,7 @@ func TestReadRepository(t *testing.T) {
 	for name, tc := range map[string]struct {
 		files, links files
 		path, want   string
+		excluded     []string
 		errors       []string
 	}{
 		"subdirectories": {files: files{".deploy/a.yml": pod("a"), "b/c/b.yaml": pod("b"), ".git/c.yaml": pod("c"), "d.md": pod("d")}, want: "a b"},
@@ -37,6 +38,9 @@ func TestReadRepository(t *testing.T) {
 		"named file of another tool": {files: files{"values.yaml": "a: b"}, path: "values.yaml", errors: []string{"not a Kubernetes object"}},
 		"lists":                      {files: files{"a.yaml": "{apiVersion: v1, kind: List, items: [" + pod("a") + "]}\n---\n{apiVersion: v1, kind: List, items: null}"}, want: "a"},
 		"duplicates":                 {files: files{"1.yaml": pod("a"), "2.yaml": pod("a"), "3.yaml": pod("a, labels: {b: c}")}, want: "a a"},
+		"another commit in the directory": {
+			files: files{"a.yaml": pod("a"), "main/b.yaml": pod("b"), "before.yaml": pod("c")}, excluded: []string{".", "main", "before.yaml"}, want: "a",
+		},
 		"broken documents": {
 			files: files{"1.yaml": "a: [\n---\n" + pod("a"), "2.yaml": "{apiversion: v1, kind: Pod, metadata: {name: b}}", "3.yaml": pod(`""`), "4.yaml": pod("c")},
 			want:  "a c", errors: []string{"1.yaml: document 1", "2.yaml: document 1", "no metadata.name"},
@@ -59,7 +63,7 @@ func TestReadRepository(t *testing.T) {
 			if err := os.CopyFS(".", tree); err != nil {
 				t.Fatal(err)
 			}
-			r, err := ReadRepository(nil, "./"+tc.path)
+			r, err := ReadRepository(nil, []string{"./" + tc.path}, tc.excluded)
 			if err != nil {
 				t.Fatal(err)
 			}
