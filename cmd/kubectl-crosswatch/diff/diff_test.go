@@ -235,7 +235,7 @@ func TestEmptyAndUnreadableInputs(t *testing.T) {
 		want       counts
 	}{
 		"everything is removed":            {"", a + b, counts{base: 2}},
-		"everything is new":                {a, "", counts{apply: 1, warnings: 1}},
+		"the base's command has failed":    {a, "", counts{apply: 1, incomplete: 1}},
 		"a broken manifest is not deleted": {broken + a, a + b, counts{apply: 1, base: 1, invalid: 1, incomplete: 1}},
 		"a broken base does not fail":      {a, a + broken, counts{apply: 1, base: 1, incomplete: 1}},
 	} {

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -36,7 +37,14 @@ func (c *command) readManifests() (preview.Result, error) {
 	c.request.Base = base.Objects
 	c.request.HasBase = len(c.base) > 0
 	if c.request.HasBase && isEmpty(base) {
-		found.Warnings = append(found.Warnings, "--base is empty, so no manifest counts as removed: check the path or the command that produces it")
+		const message = "--base is empty, so no manifest counts as removed: "
+		if slices.ContainsFunc(c.base, mayBeOutput) {
+			found.Incomplete = append(found.Incomplete, preview.Problem{
+				Message: message + "check the command that produces it, or pass an empty directory if all manifests are new",
+			})
+		} else {
+			found.Warnings = append(found.Warnings, message+"check the path")
+		}
 	}
 	for _, err := range head.Errors {
 		if errors.Is(err, manifest.ErrChart) {
@@ -60,6 +68,12 @@ func (c *command) readManifests() (preview.Result, error) {
 }
 
 func isEmpty(r *manifest.Repository) bool { return len(r.Objects)+len(r.Errors) == 0 }
+
+// mayBeOutput reports whether the path can be the output of a command, which is empty if that fails.
+func mayBeOutput(path string) bool {
+	info, err := os.Stat(path)
+	return err != nil || !info.IsDir()
+}
 
 // withholdRemovals drops and reports the manifests that are only in the base. Any of them can have
 // moved to a file that cannot be read.
