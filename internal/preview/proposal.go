@@ -46,6 +46,8 @@ type proposal struct {
 	isDelete bool
 	// unchanged is true if the base has the same manifest, so the change is not the cause of its problems.
 	unchanged bool
+	// usesDefaultNamespace is true if the kind is namespaced, and the manifest had no namespace.
+	usesDefaultNamespace bool
 	// kind is in another version than the manifest if the manifest's version is not served.
 	kind   store.Kind
 	client dynamic.ResourceInterface
@@ -232,6 +234,7 @@ func (r *proposer) locate(ctx context.Context, p *proposal) (err error) {
 	}
 	namespace := ""
 	if p.kind.Namespaced {
+		p.usesDefaultNamespace = p.manifest.GetNamespace() == ""
 		namespace = cmp.Or(p.manifest.GetNamespace(), r.request.DefaultNamespace, metav1.NamespaceDefault)
 	}
 	p.manifest.SetNamespace(namespace)
@@ -289,6 +292,11 @@ func (r *proposer) resolve(ctx context.Context, p *proposal) error {
 	if p.before, err = r.read(ctx, p); err != nil {
 		return fmt.Errorf("cannot read the object: %w", err)
 	}
+	if p.before == nil && p.base != nil && p.usesDefaultNamespace {
+		if err := r.checkOtherNamespaces(ctx, p); err != nil {
+			return err
+		}
+	}
 	if p.isDelete {
 		return p.resolveDelete()
 	}
@@ -302,6 +310,22 @@ func (r *proposer) resolve(ctx context.Context, p *proposal) error {
 	}
 	if !recorded && p.base == nil && !p.unchanged {
 		r.checkFormerFields(ctx, p)
+	}
+	return nil
+}
+
+// checkOtherNamespaces returns an error if the base's manifest may have been applied to another
+// namespace than the default one. Helm, Argo CD and Flux each have a setting for that.
+func (r *proposer) checkOtherNamespaces(ctx context.Context, p *proposal) error {
+	if !p.kind.Listable {
+		return nil
+	}
+	list, err := r.config.Dynamic.Resource(p.kind.Resource).List(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + p.manifest.GetName()})
+	if err != nil {
+		return fmt.Errorf("cannot look for the object in other namespaces: %w", err)
+	}
+	if len(list.Items) > 0 {
+		return fmt.Errorf("the object does not exist, but namespace %q has one of that name: pass the manifest's namespace with -n", list.Items[0].GetNamespace())
 	}
 	return nil
 }

@@ -29,6 +29,7 @@ type commit struct {
 	edit, remove []string
 	add          string
 	withoutBase  bool
+	namespace    string
 	// want is the result of findings. onCrossplane is set if that engine differs.
 	want, onCrossplane string
 }
@@ -65,6 +66,9 @@ var commits = map[string]commit{
 	"a removed XRD": {
 		remove: []string{"CompositeResourceDefinition/apps.shop.example.org"},
 		want:   "removed apps.shop.example.org", onCrossplane: "removed db",
+	},
+	"the wrong default namespace": {
+		namespace: "default", edit: []string{helmDatabase, "{size: small}"}, remove: []string{"App/parent"}, want: "incomplete helm, incomplete parent",
 	},
 	"a loss beside invalid manifests": {
 		edit: []string{helmDatabase, "{size: small}", "size: large", "size: huge"}, add: unknownKind, want: "invalid parent, invalid unknown, removed db",
@@ -137,7 +141,7 @@ func TestDiffOfCommits(t *testing.T) {
 
 func (c commit) request(t *testing.T, repository string) *preview.Request {
 	t.Helper()
-	request := &preview.Request{DefaultNamespace: "shop", HasBase: !c.withoutBase}
+	request := &preview.Request{DefaultNamespace: cmp.Or(c.namespace, "shop"), HasBase: !c.withoutBase}
 	if request.HasBase {
 		request.Base = parseManifests(t, repository)
 	}
