@@ -30,6 +30,7 @@ jobs:
         git worktree add --detach "$RUNNER_TEMP/base" HEAD^1
         # The pull request can add or remove the whole directory.
         mkdir -p platform "$RUNNER_TEMP/base/platform"
+        # Add -n if your deployment tool sets the namespace of the manifests.
         # The step fails if the change fails, is destructive, or cannot be previewed completely.
         kubectl crosswatch diff -f platform --base "$RUNNER_TEMP/base/platform" -o markdown >"$RUNNER_TEMP/diff.md"
     - name: Comment
