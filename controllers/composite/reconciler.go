@@ -79,6 +79,7 @@ type reconcileHandle interface {
 	Cause() *engine.Cause
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
+	IsBulk() bool
 	Fail()
 	Forget()
 	Finish(outcome engine.Outcome)
@@ -129,7 +130,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	last := state.refresh
 	request.Memory, request.Refresh = &state.memory, r.startRefresh(&state.refresh, request.Client.XR.Before)
 	ctx, recording := r.config.History.Start(ctx, stored, describeTrigger(cause, last, request.Refresh, r.now()))
-	o := r.config.Composer.Reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}), request)
+	ctx = function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID(), IsBulk: handle.IsBulk})
+	o := r.config.Composer.Reconcile(ctx, request)
 	if request.Partial {
 		handle.Fail() // only once, because a second call would drop what preceded the first
 	}

@@ -39,7 +39,7 @@ type Cause struct {
 	// deletion, or a Composition or Function change. They bypass the circuit breaker.
 	exempt bool
 	// byUser is true if the XR's spec or annotations changed, possibly by a user's edit. The
-	// circuit breaker delays such events only briefly.
+	// circuit breaker treats such events as unrelated to a loop.
 	byUser bool
 
 	// editVersion is the XR's resource version if its spec or metadata changed.
@@ -91,9 +91,6 @@ func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 // isChargeable reports whether the reconcile's writes count against the circuit breaker. A
 // reconcile that no event triggered (c is nil) is not charged.
 func (c *Cause) isChargeable() bool { return c != nil && !c.exempt }
-
-// isOrdinary reports whether the event is subject to full throttling.
-func (c *Cause) isOrdinary() bool { return !c.exempt && !c.byUser }
 
 // isOwnedBy reports whether the event is on the XR or on an object that it controls, and is not exempt.
 func (c *Cause) isOwnedBy(xr types.NamespacedName) bool {

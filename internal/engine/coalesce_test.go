@@ -115,7 +115,7 @@ func TestEditsEndABurst(t *testing.T) {
 			f.change(10)
 			tc.do(f)
 			waits, unfinished := len(f.reconciles()) == 0, map[string]int{}
-			f.queue.(*fairQueue).countUnfinished(unfinished)
+			f.queue.countUnfinished(unfinished)
 			if waits != tc.waits || (len(unfinished) > 0) != tc.waits {
 				t.Errorf("%s: waits is %t with the unfinished requests %v, want %t", name, waits, unfinished, tc.waits)
 			}

@@ -19,7 +19,6 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
@@ -80,7 +79,7 @@ type Controller struct {
 	// stopping is true once a stop has been requested. Guarded by Engine.mu.
 	stopping bool
 	// queue may be used once queueReady is closed.
-	queue      priorityqueue.PriorityQueue[reconcile.Request]
+	queue      *fairQueue
 	queueReady chan struct{}
 	// synced is the latest XR informer, or nil. The queue reads it without locking the watches.
 	synced atomic.Pointer[store.Informer]
@@ -115,6 +114,8 @@ type objectState struct {
 	tracked    bool
 	// retired is true if the latest reconcile read a deleting XR that no longer runs its pipeline.
 	retired bool
+	// bulk is true if the latest reconcile started at low priority, and inProgress until it returns.
+	bulk, inProgress bool
 	// finished is true once a reconcile has ended without being aborted.
 	finished bool
 	// lastTriggeredByKind is when the last reconcile for each kind with a minimum interval started. May be nil.
@@ -178,7 +179,7 @@ func (c *Controller) build(o ControllerOptions) (func(context.Context) error, er
 		return nil, err
 	}
 	capture := source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
-		c.queue = q.(priorityqueue.PriorityQueue[reconcile.Request])
+		c.queue = q.(*fairQueue)
 		close(c.queueReady)
 		return nil
 	})
@@ -201,6 +202,8 @@ func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 		}
 		defer done()
 		defer c.forbidden.begin(req.NamespacedName)()
+		c.recordPriority(req)
+		defer c.promoteUserEdit(req.NamespacedName)
 		result, err := r.Reconcile(ctx, req)
 		if err == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			// The reconciler may have taken the timeout for a shutdown, and requested no retry.

@@ -62,6 +62,6 @@
 //
 // # Locks
 //
-// The lock order is Engine.mu, Manager.mu, then Controller.mu or a tracker's lock. causes.mu is a
-// leaf lock. No lock is held while waiting for a request, a sync or a channel.
+// The lock order is Engine.mu, Manager.mu, then Controller.mu or a tracker's lock. causes.mu and
+// fairOrder.mu are leaf locks. No lock is held while waiting for a request, a sync or a channel.
 package engine

@@ -19,6 +19,8 @@ const (
 	// workersPerIdleWorker limits a tenant's workers to a multiple of the idle ones. Reconciles
 	// cannot be preempted, so some workers must stay idle for tenants that have no requests yet.
 	workersPerIdleWorker = 3
+	// workersPerReservedWorker sets the number of workers that only high-priority requests may use.
+	workersPerReservedWorker = 16
 )
 
 // TenantShare returns how many of a controller's workers a single tenant can occupy, rounded down.
@@ -43,6 +45,7 @@ type fairOrder struct {
 	// A request that is added during its reconcile is both due and running.
 	due, running map[reconcile.Request]*queueItem
 	occupied     map[string]int // running requests by tenant
+	runningHigh  int            // running requests of high priority
 	high, low    roundRobin
 	streak       int // requests that have overtaken the next one of low priority
 }
@@ -118,22 +121,36 @@ func (o *fairOrder) Pop() reconcile.Request {
 	delete(o.due, item.request)
 	o.running[item.request] = item
 	o.occupied[item.tenant]++
-	if o.streak++; item.priority <= PriorityLow || o.low.turns.Len() == 0 {
+	if item.priority > PriorityLow {
+		o.runningHigh++
+	}
+	o.streak++
+	if item.priority <= PriorityLow || o.low.turns.Len() == 0 {
 		o.streak = 0
 	}
 	return item.request
 }
 
 func (o *fairOrder) nextLocked() *queueItem {
-	high, low := o.high.first(o.mayStartLocked), o.low.first(o.mayStartLocked)
-	if high == nil || low != nil && o.streak >= maxHighPriorityStreak {
+	idle := o.workers - len(o.running)
+	reserved := max(0, o.workers/workersPerReservedWorker-o.runningHigh)
+	high := o.firstLocked(&o.high, idle)
+	low := o.firstLocked(&o.low, idle-reserved)
+	lowIsOverdue := low != nil && o.streak >= maxHighPriorityStreak
+	if high == nil || lowIsOverdue {
 		return low
 	}
 	return high
 }
 
-func (o *fairOrder) mayStartLocked(tenant string) bool {
-	return tenant == "" || o.occupied[tenant] < workersPerIdleWorker*(o.workers-len(o.running))
+// firstLocked returns the level's first request that may use one of the idle workers, or nil.
+func (o *fairOrder) firstLocked(level *roundRobin, idle int) *queueItem {
+	if idle <= 0 {
+		return nil
+	}
+	return level.first(func(tenant string) bool {
+		return tenant == "" || o.occupied[tenant] < workersPerIdleWorker*idle
+	})
 }
 
 func (o *fairOrder) level(priority int) *roundRobin {
@@ -150,11 +167,25 @@ func (o *fairOrder) priorityOf(request reconcile.Request) int {
 	return o.running[request].priority
 }
 
+// isBulk reports whether the request is running at low priority, and is not due at high priority.
+func (o *fairOrder) isBulk(request reconcile.Request) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if next, ok := o.due[request]; ok && next.priority > PriorityLow {
+		return false
+	}
+	current, ok := o.running[request]
+	return ok && current.priority <= PriorityLow
+}
+
 // finish releases the worker of a running request.
 func (o *fairOrder) finish(request reconcile.Request) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	tenant := o.running[request].tenant
+	if o.running[request].priority > PriorityLow {
+		o.runningHigh--
+	}
 	delete(o.running, request)
 	if o.occupied[tenant]--; o.occupied[tenant] == 0 {
 		delete(o.occupied, tenant)

@@ -14,7 +14,7 @@ func (e *Engine) Unfinished() map[string]int {
 	for _, c := range e.allControllers() {
 		select {
 		case <-c.queueReady:
-			c.queue.(*fairQueue).countUnfinished(byTenant)
+			c.queue.countUnfinished(byTenant)
 		default:
 			byTenant[""]++ // The controller is about to enqueue all of its objects.
 		}

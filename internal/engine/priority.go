@@ -4,6 +4,7 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -47,7 +48,7 @@ func (c *Controller) enqueueFor(cause *Cause, xrs []types.NamespacedName) {
 			change := cause.changeFor(xr)
 			state.pending.add(now, c.bursts.delayOf(change), cause.editVersion)
 			s.after = max(state.breakerDelay(cause, now), state.minIntervalDelay(cause, now))
-			if cause.isOrdinary() && change != Urgent {
+			if change != Urgent && !state.isUrgentEdit(cause) {
 				s.priority = PriorityLow
 			}
 		}
@@ -57,6 +58,55 @@ func (c *Controller) enqueueFor(cause *Cause, xrs []types.NamespacedName) {
 	for s, batch := range batches {
 		c.addAfter(s.after, s.priority, batch...)
 	}
+}
+
+// isUrgentEdit reports whether the event changes the XR's spec or metadata, and is not a write of a bulk
+// reconcile, which would turn a fan-out into work of high priority. An event can precede the response to
+// its write, so promoteUserEdit decides on those that arrive during a bulk reconcile.
+func (state *objectState) isUrgentEdit(cause *Cause) bool {
+	if cause.editVersion == "" {
+		return false
+	}
+	mayBeOwnWrite := state.inProgress || slices.Contains(state.pending.written, cause.editVersion)
+	return !state.bulk || !mayBeOwnWrite
+}
+
+// recordPriority is called when a reconcile starts.
+func (c *Controller) recordPriority(request reconcile.Request) {
+	bulk := c.queue.order.isBulk(request)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state, ok := c.states[request.NamespacedName]; ok {
+		state.bulk = bulk
+		state.inProgress = true
+	}
+}
+
+// promoteUserEdit is called when a reconcile ends. It gives the XR's next reconcile high priority if
+// another client has edited the XR.
+func (c *Controller) promoteUserEdit(xr types.NamespacedName) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	state, ok := c.states[xr]
+	if !ok {
+		return
+	}
+	state.inProgress = false
+	if state.pending.hasUserEdit() {
+		c.queue.order.promote(reconcile.Request{NamespacedName: xr}, priorityHigh)
+	}
+}
+
+// IsBulk reports whether the reconcile has low priority, and no change of high priority waits for it
+// to end.
+func (r *Reconcile) IsBulk() bool {
+	c := r.controller
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state, ok := c.states[r.key]; ok && state.pending.hasUserEdit() {
+		return false
+	}
+	return c.queue.order.isBulk(reconcile.Request{NamespacedName: r.key})
 }
 
 func (c *Controller) add(priority int, xrs ...types.NamespacedName) { c.addAfter(0, priority, xrs...) }

@@ -68,7 +68,7 @@ func TestEventPriority(t *testing.T) {
 		"LargeFanOut": {fanOut: maxHighPriorityFanOut + 1, want: PriorityLow},
 		"OwnWrite":    {cause: Cause{owner: first, forOwner: Ordinary}, fanOut: 1, want: PriorityLow},
 		"Drift":       {cause: Cause{owner: first, forOwner: Urgent}, fanOut: 1, want: priorityHigh},
-		"UserEdit":    {cause: Cause{owner: first, forOwner: Ordinary, byUser: true}, fanOut: 1, want: priorityHigh},
+		"UserEdit":    {cause: Cause{owner: first, forOwner: Ordinary, editVersion: "2"}, fanOut: 1, want: priorityHigh},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clk := clocktesting.NewFakeClock(time.Now())
@@ -77,6 +77,57 @@ func TestEventPriority(t *testing.T) {
 			c.enqueueFor(&tc.cause, xrNames("xr", tc.fanOut))
 			if _, got, _ := c.queue.GetWithPriority(); got != tc.want {
 				t.Errorf("got priority %d, want %d", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestOnlyAnotherClientsEditPromotesBulkWork(t *testing.T) {
+	for version, want := range map[string]int{"written": PriorityLow, "edited": priorityHigh} {
+		for _, duringReconcile := range []bool{true, false} {
+			c := newQueuedController(t, nil)
+			xr := xrNames("xr", 1)[0]
+			c.states[xr] = &objectState{}
+			c.add(PriorityLow, xr)
+			request, _ := c.queue.Get()
+			event := &Cause{owner: xr, forOwner: Ordinary, editVersion: version}
+
+			c.recordPriority(request)
+			if duringReconcile {
+				c.trigger(event, xr)
+			}
+			c.states[xr].pending.written = []string{"written"}
+			wantBulk := !duringReconcile || want == PriorityLow
+			if got := (&Reconcile{controller: c, key: xr}).IsBulk(); got != wantBulk {
+				t.Errorf("%s, during the reconcile %t: IsBulk returned %t", version, duringReconcile, got)
+			}
+			c.promoteUserEdit(xr)
+			c.queue.Done(request)
+			if !duringReconcile {
+				c.trigger(event, xr)
+			}
+
+			if _, got, _ := c.queue.GetWithPriority(); got != want {
+				t.Errorf("%s, during the reconcile %t: got priority %d, want %d", version, duringReconcile, got, want)
+			}
+		}
+	}
+}
+
+func TestBulkWorkLeavesAWorkerForAnEdit(t *testing.T) {
+	for _, namespace := range []string{"", "team"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newQueuedController(t, nil)
+			for range 32 {
+				go c.queue.Get() // a worker that never finishes
+			}
+			c.add(PriorityLow, inNamespace(namespace, 100)...)
+			synctest.Wait()
+			before := c.queue.Len()
+			c.add(priorityHigh, types.NamespacedName{Namespace: namespace, Name: "edited"})
+			synctest.Wait()
+			if c.queue.Len() > before {
+				t.Errorf("the edit in namespace %q waits for a worker", namespace)
 			}
 		})
 	}

@@ -22,7 +22,8 @@ const (
 	slowLatency = 10 * time.Second
 )
 
-// A gate is an adaptive concurrency limiter that stops a hung function from blocking all workers.
+// A gate is an adaptive concurrency limiter that stops a hung function from blocking all workers,
+// and bulk work from delaying a user's change (see bulk.go).
 //
 // A call is overdue after twice the recent peak latency, within the bounds in overdueAfter. While
 // limit calls are overdue, one probe at a time is admitted, a few calls wait briefly for its
@@ -61,6 +62,11 @@ type gate struct {
 	changed         chan struct{} // closed, and replaced, when a call ends
 	// failures holds the error of each XR whose last call got no response.
 	failures map[types.UID]*callError
+
+	capacity       capacity
+	lastResponseAt time.Time
+	bulkWaiting    []*bulkCall // oldest first
+	bulkRunning    []*bulkCall // the calls that have their turn, except those that may hang
 }
 
 // reserveShares is the number of tenants that it takes to exhaust the reserved permits.
@@ -76,17 +82,41 @@ type permit struct {
 	origin    Origin
 	probe     bool
 	reserved  bool
+	// concurrency is the number of calls in flight when this one started, including itself.
+	concurrency int
+	bulk        *bulkCall // nil unless it is a bulk call
 }
 
 func newGate(limit int, deadline time.Duration) *gate {
-	return &gate{limit: limit, deadline: deadline, changed: make(chan struct{}), failures: map[types.UID]*callError{}}
+	return &gate{
+		limit:    limit,
+		deadline: deadline,
+		changed:  make(chan struct{}),
+		failures: map[types.UID]*callError{},
+		capacity: capacity{limit: minBulkLimit},
+	}
 }
 
 // acquire admits or rejects a call. The caller must release the permit.
 func (g *gate) acquire(ctx context.Context) (*permit, *callError) {
-	origin, arrived := originFrom(ctx), time.Now()
+	origin := originFrom(ctx)
+	if !origin.isBulk() {
+		return g.awaitPermit(ctx, origin, nil)
+	}
+	call := g.awaitTurn(ctx, origin)
+	p, rejected := g.awaitPermit(ctx, origin, call)
+	if rejected != nil {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.endTurnLocked(call)
+	}
+	return p, rejected
+}
+
+func (g *gate) awaitPermit(ctx context.Context, origin Origin, bulk *bulkCall) (*permit, *callError) {
+	arrived := time.Now()
 	for {
-		p, changed, wait := g.tryAcquire(origin, arrived)
+		p, changed, wait := g.tryAcquire(origin, bulk, arrived)
 		switch {
 		case p != nil:
 			return p, nil
@@ -109,11 +139,11 @@ func (g *gate) acquire(ctx context.Context) (*permit, *callError) {
 
 // tryAcquire returns a permit, or a channel and a timeout to wait on, or neither if the call is
 // rejected. A caller that receives a channel must call endWait.
-func (g *gate) tryAcquire(origin Origin, arrived time.Time) (p *permit, changed <-chan struct{}, wait time.Duration) {
+func (g *gate) tryAcquire(origin Origin, bulk *bulkCall, arrived time.Time) (p *permit, changed <-chan struct{}, wait time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := time.Now()
-	p = &permit{origin: origin, startTime: now}
+	p = &permit{origin: origin, startTime: now, concurrency: len(g.inFlight) + 1, bulk: bulk}
 	if len(g.inFlight) >= g.limit {
 		overdueAfter := g.overdueAfter(now)
 		age := now.Sub(g.inFlight[g.limit-1].startTime) // limit calls have lasted this long
@@ -220,6 +250,8 @@ func (g *gate) release(p *permit, result *callError) {
 	switch {
 	case result == nil || result.responded:
 		g.lastResponseSeq, g.credit, g.lastErr = g.started, min(g.credit+1, 2*g.limit), nil
+		g.lastResponseAt = time.Now()
+		g.capacity.observe(time.Since(p.startTime), p.concurrency, len(g.inFlight)+1)
 		delete(g.failures, p.origin.XR)
 		if len(g.inFlight) == 0 {
 			clear(g.failures) // the function has recovered
@@ -230,6 +262,9 @@ func (g *gate) release(p *permit, result *callError) {
 	case result.code != codes.Canceled:
 		g.credit, g.lastErr = 0, result
 		g.failures[p.origin.XR] = result
+	}
+	if p.bulk != nil { // Otherwise the XR's next call may need the capacity.
+		g.endTurnLocked(p.bulk)
 	}
 	close(g.changed)
 	g.changed = make(chan struct{})

@@ -14,7 +14,12 @@ type Origin struct {
 	// Tenant is the namespace whose share of the function's calls the XR uses. It may be empty.
 	Tenant string
 	XR     types.UID
+	// IsBulk, if set, reports whether the calls can wait for others. It is called repeatedly while a
+	// call waits, from any goroutine, and must not block.
+	IsBulk func() bool
 }
+
+func (o Origin) isBulk() bool { return o.IsBulk != nil && o.IsBulk() }
 
 type originKey struct{}
 

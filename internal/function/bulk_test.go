@@ -1,0 +1,174 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package function
+
+import (
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+const (
+	fanOutCalls   = 400
+	fanOutWorkers = 24
+)
+
+func bulkOrigin(tenant string) Origin {
+	return Origin{Tenant: tenant, IsBulk: func() bool { return true }}
+}
+
+// A loadedFunction serves a fixed number of calls at once, in their order, in a synctest bubble.
+type loadedFunction struct {
+	t      *testing.T
+	gate   *gate
+	slots  chan struct{}
+	served atomic.Int64
+}
+
+func newLoadedFunction(t *testing.T, slots int) *loadedFunction {
+	return &loadedFunction{t: t, gate: newGate(testLimit, DefaultCallTimeout), slots: make(chan struct{}, slots)}
+}
+
+// call returns the number of other calls that ended before the function began this one. Like a
+// reconcile, it retries a rejected call.
+func (f *loadedFunction) call(origin Origin, cost time.Duration) (waitedFor int64) {
+	before := f.served.Load()
+	ctx := WithOrigin(f.t.Context(), origin)
+	p, rejected := f.gate.acquire(ctx)
+	for rejected != nil {
+		<-time.After(time.Second)
+		p, rejected = f.gate.acquire(ctx)
+	}
+	f.slots <- struct{}{}
+	waitedFor = f.served.Load() - before
+	<-time.After(cost)
+	f.served.Add(1)
+	<-f.slots
+	f.gate.release(p, nil)
+	return waitedFor
+}
+
+type costFunc func(*rand.Rand) time.Duration
+
+func fixedCost(d time.Duration) costFunc { return func(*rand.Rand) time.Duration { return d } }
+
+// fanOut returns the time that a controller's workers take to make fanOutCalls calls.
+func (f *loadedFunction) fanOut(origin Origin, cost costFunc) time.Duration {
+	random := rand.New(rand.NewPCG(1, 2))
+	costs := make(chan time.Duration, fanOutCalls)
+	for range fanOutCalls {
+		costs <- cost(random)
+	}
+	close(costs)
+	began := time.Now()
+	var workers sync.WaitGroup
+	for range fanOutWorkers {
+		workers.Go(func() {
+			for cost := range costs {
+				f.call(origin, cost)
+			}
+		})
+	}
+	workers.Wait()
+	return time.Since(began)
+}
+
+var callCosts = map[string]costFunc{
+	"Quick":   fixedCost(10 * time.Millisecond),
+	"Slow":    fixedCost(2 * time.Second),
+	"Varying": func(r *rand.Rand) time.Duration { return time.Duration(100+r.IntN(200)) * time.Millisecond },
+	"Mixed":   func(r *rand.Rand) time.Duration { return time.Duration(2+r.IntN(2)*300) * time.Millisecond },
+}
+
+func TestBulkCallsDoNotQueueInABusyFunction(t *testing.T) {
+	for name, cost := range callCosts {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newLoadedFunction(t, 2)
+				random := rand.New(rand.NewPCG(3, 4))
+				f.call(Origin{}, cost(random))
+				var bulk sync.WaitGroup
+				bulk.Go(func() { f.fanOut(bulkOrigin(""), cost) })
+				var most int64
+				for f.served.Load() < fanOutCalls {
+					<-time.After(7 * cost(random) / 2)
+					most = max(most, f.call(Origin{}, cost(random)))
+				}
+				bulk.Wait()
+				t.Logf("A user's call waited for at most %d others", most)
+				if most > 8 {
+					t.Error("want at most 8")
+				}
+			})
+		})
+	}
+}
+
+func TestBulkCallsKeepTheThroughputOfAFunction(t *testing.T) {
+	for name, cost := range callCosts {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				for _, slots := range []int{2, 8, 1000} {
+					unlimited := newLoadedFunction(t, slots).fanOut(Origin{}, cost)
+					f := newLoadedFunction(t, slots)
+					// The first fan-out has to find the function's capacity.
+					for _, allowed := range []float64{1.6, 1.1} {
+						ratio := float64(f.fanOut(bulkOrigin(""), cost)) / float64(unlimited)
+						t.Logf("With %d slots, the fan-out took %.2f times as long as without a limit", slots, ratio)
+						if ratio > allowed {
+							t.Errorf("want at most %.1f", allowed)
+						}
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestBulkLimitRecoversWhenTheNetworkBecomesSlower(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newLoadedFunction(t, 1000)
+		f.fanOut(bulkOrigin(""), fixedCost(10*time.Millisecond))
+		t.Logf("The fan-out took %s", f.fanOut(bulkOrigin(""), fixedCost(500*time.Millisecond)))
+		if limit := f.gate.capacity.limit; limit < fanOutWorkers {
+			t.Errorf("the limit is %d, want at least %d", limit, fanOutWorkers)
+		}
+	})
+}
+
+func TestCallsThatOvertakeAFanOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const cost = 100 * time.Millisecond
+		f := newLoadedFunction(t, 2)
+		var bulk sync.WaitGroup
+		bulk.Go(func() { f.fanOut(bulkOrigin("busy"), fixedCost(cost)) })
+		<-time.After(20 * cost)
+
+		if waited := f.call(bulkOrigin("quiet"), cost); waited > 8 {
+			t.Errorf("another tenant's bulk call waited for %d calls", waited)
+		}
+		editedAt := time.Now().Add(cost / 2)
+		edited := Origin{Tenant: "busy", IsBulk: func() bool { return time.Now().Before(editedAt) }}
+		if waited := f.call(edited, cost); waited > 8 {
+			t.Errorf("the bulk call of an XR that was then edited waited for %d calls", waited)
+		}
+		bulk.Wait()
+	})
+}
+
+func TestBulkCallsDoNotWaitForAHungFunction(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		for range 40 {
+			d.callFrom(t, bulkOrigin(""), testDeadline, timeoutError())
+		}
+		d.expect(t, "at first", minBulkLimit, 0)
+		<-time.After(2 * minOverdueAfter)
+		d.expect(t, "overdue, with one probe", testLimit+1, 40-testLimit-1)
+		d.calls.Wait()
+	})
+}
