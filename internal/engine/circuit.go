@@ -19,7 +19,7 @@ type Circuit struct {
 	Open bool
 	// Loop describes the update loop. It does not change while the circuit is open.
 	breaker.Loop
-	// Wait is the delay of the next reconcile, unless a user's edit triggers it.
+	// Wait is the delay of another reconcile with the same cause.
 	Wait time.Duration
 }
 
@@ -33,7 +33,7 @@ func (r *Reconcile) Circuit() Circuit {
 		return Circuit{}
 	}
 	loop, _ := state.breaker.Open()
-	return Circuit{Open: true, Loop: loop, Wait: state.breaker.Wait(c.engine.clock.Now())}
+	return Circuit{Open: true, Loop: loop, Wait: state.breakerDelay(r.cause, c.engine.clock.Now())}
 }
 
 // ThrottleDelay returns how long an ordinary event would currently be delayed by the XR's circuit
@@ -92,7 +92,10 @@ func (c *Controller) chargeLocked(state *objectState, cause *Cause, writes []dep
 	if drifted >= 0 {
 		charge.Cause = writtenObject(writes[drifted]) // report the contested object, not the trigger
 	}
-	charge.Rewrote = slices.ContainsFunc(writes, func(w dependency.Write) bool { return writtenObject(w) == charge.Cause })
+	for _, w := range writes {
+		charge.Written = append(charge.Written, writtenObject(w))
+	}
+	charge.Rewrote = slices.Contains(charge.Written, charge.Cause)
 	charge.Reverted = drifted >= 0
 	charge.Unstable = charge.Rewrote && !charge.Reverted
 	opened := state.breaker.Charge(now, charge)
@@ -137,12 +140,16 @@ func (state *objectState) isOpen() bool {
 	return open
 }
 
-// breakerDelay returns how long the circuit breaker delays a reconcile for the cause.
+// breakerDelay returns how long the circuit breaker delays a reconcile for the cause, which may be nil.
 func (state *objectState) breakerDelay(cause *Cause, now time.Time) time.Duration {
 	switch {
-	case state.breaker == nil || cause.exempt:
+	case state.breaker == nil:
 		return 0
-	case cause.byUser:
+	case cause == nil:
+		return state.breaker.Wait(now)
+	case cause.exempt:
+		return 0
+	case cause.byUser, !state.breaker.IsLooping(breaker.Object{Kind: cause.Kind, Name: cause.Object}):
 		return state.breaker.ShortWait(now)
 	}
 	return state.breaker.Wait(now)

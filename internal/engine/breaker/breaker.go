@@ -30,6 +30,10 @@
 // MaxDelay. Such conflicts can last for weeks, and one faulty Composition can affect thousands of
 // XRs.
 //
+// That delay applies only to the events of the looping objects: the one that opened the breaker, and
+// any that the XR keeps writing. A loop can also pass through other objects, such as ones with random
+// names, so their events may start a burst of Bypasses (20) reconciles, and then one per Refill.
+//
 // # Closing
 //
 // While the breaker is open, a reconcile that rewrites its trigger costs twice the budget gained
@@ -45,6 +49,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // Settings configures a Breaker. With the zero value, the breaker never opens.
@@ -65,13 +70,15 @@ type Settings struct {
 	Reverts int
 	// RevertRefill is the time to refill one of Reverts. If it is zero, only Budget limits reverts.
 	RevertRefill time.Duration
+	// Bypasses is the allowed burst of reconciles that start during the delay of an open breaker.
+	Bypasses int
 }
 
 // DefaultSettings returns the production settings, which the package comment explains.
 func DefaultSettings() Settings {
 	return Settings{
 		Budget: 100, PerDependency: 10, Refill: time.Second, MaxDelay: 30 * time.Second, Recovery: time.Minute,
-		Reverts: 15, RevertRefill: 4 * time.Second,
+		Reverts: 15, RevertRefill: 4 * time.Second, Bypasses: 20,
 	}
 }
 
@@ -101,6 +108,8 @@ type Charge struct {
 	Unstable bool
 	// Reverted is true if that write reverted an external change instead.
 	Reverted bool
+	// Written lists all objects that the reconcile wrote.
+	Written []Object
 	// Dependencies is how many objects the XR depends on.
 	Dependencies int
 }
@@ -124,6 +133,12 @@ type Breaker struct {
 	delay time.Duration // between reconciles, while open
 	next  time.Time     // earliest event-triggered reconcile, while open
 
+	// bypassesFullAt is like fullAt, for Settings.Bypasses.
+	bypassesFullAt time.Time
+	// written holds the objects of the last charge, and rewritten those that the one before also had.
+	// Both are empty while the breaker is closed.
+	written, rewritten sets.Set[Object]
+
 	candidate candidate
 	loop      Loop // while open
 }
@@ -137,8 +152,15 @@ func (b *Breaker) Start(now time.Time) (closed bool) {
 		return false
 	}
 	if !now.Before(b.ClosesAt()) {
-		b.open, b.candidate = false, candidate{}
+		b.open = false
+		b.candidate = candidate{}
+		b.written = nil
+		b.rewritten = nil
 		return true
+	}
+	if b.ShortWait(now) == 0 && b.Wait(now) > 0 {
+		debt := max(0, b.bypassesFullAt.Sub(now))
+		b.bypassesFullAt = now.Add(debt + b.settings.Refill)
 	}
 	b.next = now.Add(b.delay)
 	return false
@@ -188,6 +210,10 @@ func (b *Breaker) chargeRevert(now time.Time, object Object) (exhausted bool) {
 }
 
 func (b *Breaker) chargeOpen(now time.Time, c Charge) {
+	written := sets.New(c.Written...)
+	b.rewritten = written.Intersection(b.written)
+	b.written = written
+
 	cost := 2 * b.settings.Refill
 	if c.Rewrote {
 		b.delay = max(b.settings.Refill, min(2*b.delay, b.settings.MaxDelay))
@@ -212,7 +238,15 @@ func (b *Breaker) ClosesAt() time.Time {
 	return b.fullAt.Add(-max(0, b.budget-b.settings.Recovery))
 }
 
-// Wait returns how long to delay an event-triggered reconcile. It is zero if the breaker is closed.
+// IsLooping reports whether the breaker is open, and the object is part of the loop.
+func (b *Breaker) IsLooping(object Object) bool {
+	if !b.open {
+		return false
+	}
+	return object == b.loop.Object || b.rewritten.Has(object)
+}
+
+// Wait returns how long to delay the event of a looping object. It is zero if the breaker is closed.
 func (b *Breaker) Wait(now time.Time) time.Duration {
 	if !b.open {
 		return 0
@@ -220,10 +254,12 @@ func (b *Breaker) Wait(now time.Time) time.Duration {
 	return max(0, b.next.Sub(now))
 }
 
-// ShortWait is like Wait for events unrelated to the loop, such as user edits. The delay ends at
-// most one Refill after the previous reconcile.
+// ShortWait is like Wait for events unrelated to the loop, such as user edits. It is zero until
+// the bypasses are used up, and then at most one Refill.
 func (b *Breaker) ShortWait(now time.Time) time.Duration {
-	return max(0, b.Wait(now)-max(0, b.delay-b.settings.Refill))
+	debt := max(0, b.bypassesFullAt.Sub(now))
+	untilBypass := max(0, debt-time.Duration(b.settings.Bypasses)*b.settings.Refill)
+	return min(b.Wait(now), untilBypass)
 }
 
 // candidate tracks the most frequent trigger by Boyer-Moore majority vote.

@@ -250,8 +250,14 @@ func TestShortWait(t *testing.T) {
 	for range 10 {
 		x.after(x.Wait(x.now)).reconcile(contested, true)
 	}
+	for i := range DefaultSettings().Bypasses + 1 {
+		if got := x.ShortWait(x.now); got != 0 {
+			t.Fatalf("after %d bypasses it waits for %s, want none", i, got)
+		}
+		x.Start(x.now)
+	}
 	if got := x.ShortWait(x.now); got != time.Second {
-		t.Errorf("right after a reconcile it waits for %s, want 1s", got)
+		t.Errorf("after the last bypass it waits for %s, want 1s", got)
 	}
 	if got := x.ShortWait(x.now.Add(time.Second)); got != 0 {
 		t.Errorf("a second after a reconcile it waits for %s, want none", got)

@@ -15,6 +15,7 @@ type model struct {
 	settings       Settings
 	budget         time.Duration // capacity
 	spent          time.Duration
+	bypassed       time.Duration
 	open           bool
 	delay          time.Duration
 	sinceReconcile time.Duration // or since the last charge
@@ -23,13 +24,18 @@ type model struct {
 func (m *model) advance(d time.Duration) {
 	for ; d > 0; d -= tick {
 		m.spent = max(0, m.spent-tick)
+		m.bypassed = max(0, m.bypassed-tick)
 		m.sinceReconcile += tick
 	}
 }
 
 func (m *model) start() (closed bool) {
+	bypasses := m.wait() > 0 && m.shortWait() == 0
 	m.sinceReconcile = 0
 	if !m.open || m.spent > max(0, m.budget-m.settings.Recovery) {
+		if bypasses {
+			m.bypassed += m.settings.Refill
+		}
 		return false
 	}
 	m.open = false
@@ -70,10 +76,11 @@ func (m *model) wait() time.Duration {
 }
 
 func (m *model) shortWait() time.Duration {
-	if !m.open || m.sinceReconcile >= m.settings.Refill {
+	excess := m.bypassed - time.Duration(m.settings.Bypasses)*m.settings.Refill
+	if excess <= 0 {
 		return 0
 	}
-	return m.settings.Refill - m.sinceReconcile
+	return min(excess, m.wait())
 }
 
 // tick is the test's time resolution.
@@ -84,6 +91,7 @@ func TestBreakerAgreesWithModel(t *testing.T) {
 		settings := Settings{
 			Budget:        rapid.IntRange(1, 12).Draw(t, "budget"),
 			PerDependency: rapid.IntRange(0, 3).Draw(t, "per dependency"),
+			Bypasses:      rapid.IntRange(0, 3).Draw(t, "bypasses"),
 			Refill:        time.Second,
 			MaxDelay:      time.Duration(rapid.IntRange(1, 8).Draw(t, "longest delay")) * time.Second,
 		}

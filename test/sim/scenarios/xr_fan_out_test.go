@@ -94,7 +94,7 @@ func TestFanOutDelaysNoNewXRAndFinishesDuringEdits(t *testing.T) {
 			}
 		}
 
-		t.Log("The edits alone would keep the function busy")
+		t.Log("Users keep editing until the fan-out has finished")
 		edits := 0
 		for _, xr := range fleet {
 			env.Eventually("the fan-out", func() (bool, string) {

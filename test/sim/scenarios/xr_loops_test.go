@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"strings"
 	"testing"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -58,6 +59,41 @@ func TestUpdateLoopIsThrottledUntilItEnds(t *testing.T) {
 		}
 
 		env.WaitCondition(xr, "Responsive", "True", "WatchCircuitClosed")
+	})
+}
+
+func TestOnlyTheEventsOfLoopingObjectsWait(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env, server := scenario.NewApp(t, "writer", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			rsp, err := framework.ReaderFunction(req)
+			respond.Desire(rsp, "first", framework.Gadget("first", map[string]any{"color": rand.Text()}), fnv1.Ready_READY_TRUE)
+			respond.Desire(rsp, "second", framework.Gadget("second", map[string]any{"color": rand.Text()}), fnv1.Ready_READY_TRUE)
+			return rsp, err
+		})
+		settings := env.ConfigMap("settings", nil, map[string]string{"value": "initial"})
+		env.Create(settings)
+		xr := env.CreateXR(framework.AppKind, "xr", map[string]any{"settings": "settings"})
+		env.WaitCondition(xr, "Responsive", "False", "WatchCircuitOpen")
+
+		calls := server.TotalCalls()
+		lastCall := time.Now()
+		env.Eventually("both loops to slow down", func() (bool, string) {
+			if server.TotalCalls() != calls {
+				calls = server.TotalCalls()
+				lastCall = time.Now()
+			}
+			return time.Since(lastCall) > 10*time.Second, "the function is still called often"
+		})
+
+		for _, value := range []string{"a", "b", "c"} {
+			changed := time.Now()
+			env.MergePatch(settings, `{"data":{"value":%q}}`, value)
+			env.Eventually("the required value", env.HasField(xr, value, "status", "value"))
+			if took := time.Since(changed); framework.IsSimulated() && took > time.Second/2 {
+				t.Errorf("the value %q waited for %s of simulated time", value, took)
+			}
+		}
+		env.WaitCondition(xr, "Responsive", "False", "WatchCircuitOpen")
 	})
 }
 
