@@ -272,7 +272,7 @@ linters:
         breaker:
           list-mode: strict
           files: ["**/internal/engine/breaker/**", "!$test"]
-          allow: [$gostd, k8s.io/apimachinery/pkg/runtime/schema$, k8s.io/apimachinery/pkg/types$]
+          allow: [$gostd, k8s.io/apimachinery/pkg/runtime/schema$, k8s.io/apimachinery/pkg/types$, k8s.io/apimachinery/pkg/util/sets$]
           deny:
             - {pkg: log, desc: a breaker does not log}
             - {pkg: net, desc: a breaker has no client}
