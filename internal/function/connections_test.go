@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/util/wait"
 
@@ -607,7 +608,11 @@ func TestCallCarriesLargeMessages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := len(resp.Message().GetContext().GetFields()["x"].GetStringValue()); got != size {
+	decoded := &fnv1.RunFunctionResponse{}
+	if err := proto.Unmarshal(resp.Encoded(), decoded); err != nil {
+		t.Fatal(err)
+	}
+	if got := len(decoded.GetContext().GetFields()["x"].GetStringValue()); got != size {
 		t.Errorf("got %d bytes back, want %d", got, size)
 	}
 }

@@ -8,6 +8,9 @@ import (
 	"io"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
@@ -82,12 +85,13 @@ func lineOf(r *call) (line, error) {
 		l.Request, l.Tag = redactMessage(request.ProtoReflect()), r.Request.Tag()
 	}
 	if r.Response != nil {
-		response, err := pipeline.NewResponse(r.Response)
-		if err != nil {
+		response := &fnv1.RunFunctionResponse{}
+		if err := proto.Unmarshal(r.Response, response); err != nil {
 			return line{}, err
 		}
+		secrets.AddSource(pipeline.SecretsOfResponse(r.Response))
 		redactResults(response, secrets)
-		l.Response = redactMessage(response.Message().ProtoReflect())
+		l.Response = redactMessage(response.ProtoReflect())
 	}
 	if r.Err != nil {
 		l.Error = secrets.Text(r.Err.Error())
@@ -96,13 +100,12 @@ func lineOf(r *call) (line, error) {
 }
 
 // redactResults edits the messages of the response's results and conditions.
-func redactResults(response *pipeline.Response, secrets *redact.Redactor) {
-	secrets.AddSource(pipeline.SecretsOfResponse(response.Encoded()))
-	redacted := pipeline.RedactedMessages(response.Message(), secrets)
-	for _, result := range response.Message().GetResults() {
+func redactResults(response *fnv1.RunFunctionResponse, secrets *redact.Redactor) {
+	redacted := pipeline.RedactedMessages(response, secrets)
+	for _, result := range response.GetResults() {
 		result.Message = redacted[result.GetMessage()]
 	}
-	for _, c := range response.Message().GetConditions() {
+	for _, c := range response.GetConditions() {
 		if c.Message != nil {
 			*c.Message = redacted[c.GetMessage()]
 		}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -120,17 +121,29 @@ type Response struct {
 	encoded []byte
 }
 
-// NewResponse decodes a response. The bytes must not be modified afterwards.
+// NewResponse decodes a response, except for its context. The operator only passes that on, and it
+// can be large: function-go-templating copies all required resources into it.
 func NewResponse(encoded []byte) (*Response, error) {
-	r := &Response{message: &fnv1.RunFunctionResponse{}, encoded: encoded}
-	if err := proto.Unmarshal(encoded, r.message); err != nil {
+	content, rest, hasContext := cutField(encoded, responseContext)
+	r := &Response{message: &fnv1.RunFunctionResponse{}, encoded: rest}
+	if err := proto.Unmarshal(rest, r.message); err != nil {
 		return nil, fmt.Errorf("cannot decode the response: %w", err)
 	}
+	if !hasContext {
+		return r, nil
+	}
+	sorted, err := sortStruct(content)
+	if err != nil {
+		return nil, fmt.Errorf("cannot decode the response's context: %w", err)
+	}
+	r.encoded = protowire.AppendBytes(protowire.AppendTag(rest, responseContext, protowire.BytesType), sorted)
+	r.message.Context = encodedStruct(r.encoded[len(r.encoded)-len(sorted):])
 	return r, nil
 }
 
-// Message returns the decoded response without copying it.
+// Message returns the decoded response without copying it. Like a result of AsStruct, its context is
+// readable only after marshaling and unmarshaling.
 func (r *Response) Message() *fnv1.RunFunctionResponse { return r.message }
 
-// Encoded returns the wire format, which must not be modified.
+// Encoded returns the wire format, with the keys of the context in order. It must not be modified.
 func (r *Response) Encoded() []byte { return r.encoded }

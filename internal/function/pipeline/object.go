@@ -34,7 +34,12 @@ func encodeView(obj *unstructured.Unstructured, view map[string]any) (*structpb.
 	if err := e.fields(view); err != nil {
 		return nil, fmt.Errorf("cannot encode %s %q for the function request: %w", obj.GetKind(), obj.GetNamespace()+"/"+obj.GetName(), err)
 	}
+	return encodedStruct(e.out), nil
+}
+
+// encodedStruct returns a Struct that marshals to the given bytes.
+func encodedStruct(encoded []byte) *structpb.Struct {
 	s := &structpb.Struct{}
-	s.ProtoReflect().SetUnknown(e.out)
-	return s, nil
+	s.ProtoReflect().SetUnknown(encoded)
+	return s
 }

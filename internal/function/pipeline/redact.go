@@ -15,23 +15,36 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
-// secretKind is the encoding of the Value "Secret".
-var secretKind = protowire.AppendString(protowire.AppendTag(nil, valueString, protowire.BytesType), "Secret")
+// mayHaveSecrets reports whether an encoded message has a Value that names a kind with secret data.
+// Requirements and contexts can have thousands of objects, of which few are Secrets.
+func mayHaveSecrets(encoded []byte) bool {
+	return slices.ContainsFunc([]string{"Secret", "SecretList"}, func(kind string) bool {
+		return bytes.Contains(encoded, protowire.AppendString(protowire.AppendTag(nil, valueString, protowire.BytesType), kind))
+	})
+}
+
+// withoutPublicContext removes the context from an encoded message, unless it may have Secrets.
+func withoutPublicContext(message []byte, number protowire.Number) []byte {
+	content, rest, _ := cutField(message, number)
+	if mayHaveSecrets(content) {
+		return message
+	}
+	return rest
+}
 
 // secretsOfRequest takes the chunks of a Request: the body, a header and the resources of each
 // requirement, and the meta. This package encoded them, so they can be decoded.
 func secretsOfRequest(chunks [][]byte) redact.Source {
 	return redact.Source{Size: sizeOf(chunks), Values: func() []redact.Value {
 		req := &fnv1.RunFunctionRequest{}
-		_ = proto.Unmarshal(chunks[0], req)
+		_ = proto.Unmarshal(withoutPublicContext(chunks[0], requestContext), req)
 		values := slices.Concat(
 			secretsOfState(req.GetObserved()), secretsOfState(req.GetDesired()), secretsOfStruct(req.GetInput()), secretsOfStruct(req.GetContext()))
 		for _, c := range req.GetCredentials() {
 			values = appendEntries(values, c.GetCredentialData().GetData())
 		}
 		for i := 2; i < len(chunks); i += 2 {
-			// A step can require thousands of objects, of which few are Secrets.
-			if resources := (&fnv1.Resources{}); bytes.Contains(chunks[i], secretKind) && proto.Unmarshal(chunks[i], resources) == nil {
+			if resources := (&fnv1.Resources{}); mayHaveSecrets(chunks[i]) && proto.Unmarshal(chunks[i], resources) == nil {
 				for _, item := range resources.GetItems() {
 					values = append(values, secretsOfResource(item)...)
 				}
@@ -46,7 +59,7 @@ func secretsOfRequest(chunks [][]byte) redact.Source {
 func SecretsOfResponse(encoded []byte) redact.Source {
 	return redact.Source{Size: len(encoded), Values: func() []redact.Value {
 		resp := &fnv1.RunFunctionResponse{}
-		_ = proto.Unmarshal(encoded, resp)
+		_ = proto.Unmarshal(withoutPublicContext(encoded, responseContext), resp)
 		return slices.Concat(secretsOfState(resp.GetDesired()), secretsOfStruct(resp.GetContext()))
 	}}
 }

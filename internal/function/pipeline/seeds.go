@@ -4,10 +4,10 @@
 package pipeline
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -129,7 +129,10 @@ func digestOf(requirements []dependency.Requirement) [sha256.Size]byte {
 	return sha256.Sum256(text)
 }
 
-// sameContext treats an absent context like an empty one.
+// sameContext treats an absent context like an empty one. It compares encodings, because the context
+// of a response is not decoded.
 func sameContext(a, b *structpb.Struct) bool {
-	return maps.EqualFunc(a.GetFields(), b.GetFields(), func(x, y *structpb.Value) bool { return proto.Equal(x, y) })
+	encodedA, errA := proto.MarshalOptions{Deterministic: true}.Marshal(a)
+	encodedB, errB := proto.MarshalOptions{Deterministic: true}.Marshal(b)
+	return errA == nil && errB == nil && bytes.Equal(encodedA, encodedB)
 }

@@ -89,7 +89,7 @@ func TestUnsatisfiedResponseIsNotCached(t *testing.T) {
 	})
 	in := newCluster(sample.ConfigMap("ns", "a", nil))
 	found := func(a *pipeline.StepResult) float64 {
-		return a.Response.GetContext().GetFields()["found"].GetNumberValue()
+		return contextFields(t, a)["found"].GetNumberValue()
 	}
 
 	for run := range 3 {
@@ -222,7 +222,7 @@ func TestCachedResponseMatchesFunction(t *testing.T) {
 				if err != nil {
 					rt.Fatal(err)
 				}
-				fields := reply.Response.GetContext().GetFields()
+				fields := contextFields(t, reply)
 				if got := fields["square"].GetNumberValue(); math.Abs(got-n*n) > 0 {
 					rt.Fatalf("the response to %v is %v", n, got)
 				}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -227,4 +228,14 @@ func connect(t testing.TB, i *fakefunction.Installed) *function.Connections {
 	}
 	t.Cleanup(c.Close)
 	return c
+}
+
+// contextFields decodes the context that a step returned.
+func contextFields(t *testing.T, result *pipeline.StepResult) map[string]*structpb.Value {
+	t.Helper()
+	decoded := &structpb.Struct{}
+	if err := proto.Unmarshal(result.Response.GetContext().ProtoReflect().GetUnknown(), decoded); err != nil {
+		t.Fatal(err)
+	}
+	return decoded.GetFields()
 }

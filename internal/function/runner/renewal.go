@@ -50,6 +50,7 @@ func (r *Runner) countRenewal(step Step, fn installation, resp response) {
 
 // fingerprint hashes an encoded message without allocating. Encoders write map entries in any
 // order, so it adds up the hashes of the fields, and includes a position only for list elements.
+// The entries of a response's context are already in order.
 func fingerprint(encoded []byte, message protoreflect.MessageDescriptor) uint64 {
 	var sum, position uint64
 	var previous protowire.Number
@@ -64,7 +65,7 @@ func fingerprint(encoded []byte, message protoreflect.MessageDescriptor) uint64 
 			position = 0
 		}
 		var value uint64
-		if field != nil && field.Message() != nil && wireType == protowire.BytesType {
+		if field != nil && field.Message() != nil && field.Name() != "context" && wireType == protowire.BytesType {
 			nested, _ := protowire.ConsumeBytes(encoded[protowire.SizeTag(number):size])
 			value = fingerprint(nested, field.Message())
 		} else {

@@ -48,7 +48,7 @@ func TestStaleSeedDoesNotLeakIntoContext(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if fields := got.Response.GetContext().GetFields(); fields["ns/old"] != nil || fields["ns/new"] == nil {
+	if fields := contextFields(t, got); fields["ns/old"] != nil || fields["ns/new"] == nil {
 		t.Errorf("the context has %v, want the currently required resources", fields)
 	}
 }
@@ -94,7 +94,7 @@ func TestDerivedStaleSeedDoesNotLeakIntoContext(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if fields := got.Response.GetContext().GetFields(); fields["ns/details-of-old"] != nil || fields["ns/details-of-new"] == nil {
+	if fields := contextFields(t, got); fields["ns/details-of-old"] != nil || fields["ns/details-of-new"] == nil {
 		t.Errorf("the context has %v, want the new details only", fields)
 	}
 	for _, r := range got.Requirements {
