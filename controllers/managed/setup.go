@@ -13,7 +13,6 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
@@ -28,6 +27,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/batch"
+	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 )
@@ -88,12 +88,14 @@ func StripDefinition(object any) (_ any, err error) {
 		return object, nil
 	}
 	mrd.SpecDigest, err = managedkind.Digest(mrd.Spec)
-	mrd.ManagedFields, mrd.Spec.Conversion, mrd.Spec.ConnectionDetails = nil, nil, nil
-	delete(mrd.Annotations, corev1.LastAppliedConfigAnnotation)
+	if err != nil {
+		return nil, err
+	}
+	mrd.Spec.Conversion, mrd.Spec.ConnectionDetails = nil, nil
 	for i, v := range mrd.Spec.Versions {
 		mrd.Spec.Versions[i] = extv1alpha1.ManagedResourceVersion{Name: v.Name, Served: v.Served, Storage: v.Storage}
 	}
-	return mrd, err
+	return kubecache.TrimMetadata(mrd)
 }
 
 func isPaused(object metav1.Object) bool {

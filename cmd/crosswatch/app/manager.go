@@ -93,7 +93,7 @@ func cacheOptions(o Options, newInformer store.NewInformer) cache.Options {
 	options := cache.Options{
 		ReaderFailOnMissingInformer: true,
 		NewInformer:                 newInformer,
-		DefaultTransform:            cache.TransformStripManagedFields(),
+		DefaultTransform:            kubecache.TrimMetadata,
 		SyncPeriod:                  ptr.To(time.Duration(0)), // no resync: informers relist after a gap
 		ByObject:                    map[client.Object]cache.ByObject{&coordinationv1.Lease{}: shardLeases(o.Namespace)},
 	}
@@ -111,4 +111,4 @@ func cacheOptions(o Options, newInformer store.NewInformer) cache.Options {
 }
 
 // keepManagedFields overrides the default transform. No-op apply detection needs managedFields.
-func keepManagedFields(object any) (any, error) { return object, nil }
+func keepManagedFields(object any) (any, error) { return kubecache.TrimLastApplied(object) }

@@ -102,7 +102,7 @@ func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger 
 		Cache: cache.Options{
 			NewInformer:       monitor.Informers(logger, scheme),
 			DefaultNamespaces: map[string]cache.Config{o.Namespace: {}},
-			DefaultTransform:  cache.TransformStripManagedFields(),
+			DefaultTransform:  kubecache.TrimMetadata,
 		},
 		Metrics:                             metricsOptions(o),
 		HealthProbeBindAddress:              o.HealthProbeBindAddress,

@@ -150,7 +150,7 @@ func (e *establisher) listPolicies(ctx context.Context) error {
 		return fmt.Errorf("cannot list ManagedResourceActivationPolicies: %w", apierror.Stable(err))
 	}
 	e.policies = slices.DeleteFunc(list.Items, func(policy extv1alpha1.ManagedResourceActivationPolicy) bool {
-		return policy.DeletionTimestamp != nil || policy.Annotations[v1.AnnotationPaused] == "true"
+		return policy.DeletionTimestamp != nil || isPolicyPaused(&policy)
 	})
 	return nil
 }
@@ -161,6 +161,10 @@ func (e *establisher) matchesPolicy(ctx context.Context, name string) bool {
 	return slices.ContainsFunc(e.policies, func(listed extv1alpha1.ManagedResourceActivationPolicy) bool {
 		cached := &extv1alpha1.ManagedResourceActivationPolicy{}
 		return listed.Matches(name) && e.Client.Get(ctx, client.ObjectKey{Name: listed.Name}, cached, client.UnsafeDisableDeepCopy) == nil &&
-			cached.UID == listed.UID && cached.Generation == listed.Generation && maps.Equal(cached.Annotations, listed.Annotations)
+			cached.UID == listed.UID && cached.Generation == listed.Generation && !isPolicyPaused(cached)
 	})
+}
+
+func isPolicyPaused(policy *extv1alpha1.ManagedResourceActivationPolicy) bool {
+	return policy.Annotations[v1.AnnotationPaused] == "true"
 }

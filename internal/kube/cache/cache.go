@@ -38,7 +38,7 @@ func AddSingle(ctx context.Context, mgr manager.Manager, newInformer newInformer
 		ReaderFailOnMissingInformer: true,
 		NewInformer:                 newInformer,
 		DefaultFieldSelector:        fields.OneTermEqualSelector("metadata.name", name),
-		DefaultTransform:            cache.TransformStripManagedFields(),
+		DefaultTransform:            TrimMetadata,
 	})
 	if err != nil {
 		return nil, err
