@@ -9,13 +9,13 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 list() {
 	cat <<-END
-		platform     WORKLOADS=xrs,chain,wide,provider, locally or on the engine in CLUSTER (15 minutes)
+		platform     WORKLOADS=xrs,chain,wide,scheduler,provider, locally or on the engine in CLUSTER (15 minutes)
 		chart        A chart and a table of the platform results in the files RESULTS
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)
 		propagation  The time until one XR reflects a change, against a baseline controller (1 minute)
 		scale        Large selections, wide XRs and memory (30 minutes)
 		stores       Memory per store mode with 2,000 Secrets and 100,000 ConfigMaps (3 minutes)
-		scheduling   A serial burst, and propagation while another namespace floods the operator (1 minute)
+		fairness     Propagation while another namespace floods the operator (1 minute)
 	END
 }
 
@@ -41,7 +41,8 @@ list) list ;;
 platform)
 	flags=(platform ${XRS:+"--xrs=$XRS"} ${REST:+"--rest=$REST"} ${OUT:+"--out=$OUT"} ${NOTE:+"--note=$NOTE"}
 		${BEFORE:+"--before=$BEFORE"} ${PROFILES:+"--profiles=$PROFILES"} ${WORKLOADS:+"--workloads=$WORKLOADS"}
-		${CHAIN:+"--chain=$CHAIN"} ${WIDTH:+"--width=$WIDTH"} ${CRDS:+"--crds=$CRDS"} ${CRD_COUNT:+"--crd-count=$CRD_COUNT"})
+		${CHAIN:+"--chain=$CHAIN"} ${WIDTH:+"--width=$WIDTH"} ${CRDS:+"--crds=$CRDS"} ${CRD_COUNT:+"--crd-count=$CRD_COUNT"}
+		${VARIANT:+"--variant=$VARIANT"} ${LIMIT:+"--limit=$LIMIT"} ${UNTHROTTLED:+"--unthrottled=$UNTHROTTLED"})
 	if [[ -n ${CLUSTER:-} ]]; then
 		bench "${flags[@]}" --cluster="$CLUSTER" --audit-log="${AUDIT_LOG:-}" --registry="${REGISTRY:-}" --label="${LABEL:-}"
 	else
@@ -62,7 +63,7 @@ scale)
 		${BEFORE:+"--before=$BEFORE"} ${OUT:+"--out=$OUT"} ${PROFILES:+"--profiles=$PROFILES"} ${flags[@]+"${flags[@]}"}
 	;;
 stores) measure 'TestMeasureSecretMemory|TestMeasureConfigMapMemory' ;;
-scheduling) measure 'TestMeasureSerialBurst|TestMeasureFloodedPropagation' ;;
+fairness) measure TestMeasureFloodedPropagation ;;
 *)
 	echo "bench: there is no benchmark \"${1:-}\": set BENCH to one of these:" >&2
 	list >&2

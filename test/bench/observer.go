@@ -23,12 +23,12 @@ const waitTimeout = 5 * time.Minute
 
 // statusObserver records when each object first reports an expected value in its status.
 type statusObserver struct {
-	mu          sync.Mutex
-	requirement string               // guarded by mu
-	value       string               // expected value; guarded by mu
-	ready       bool                 // whether only Ready objects count; guarded by mu
-	seen        map[string]time.Time // by object; guarded by mu
-	watchErr    error                // guarded by mu
+	mu       sync.Mutex
+	match    func(*unstructured.Unstructured) bool // nil until the first expectation; guarded by mu
+	expected string                                // describes match; guarded by mu
+	ready    bool                                  // whether only Ready objects count; guarded by mu
+	seen     map[string]time.Time                  // by object; guarded by mu
+	watchErr error                                 // guarded by mu
 }
 
 // observe watches the subject's objects until ctx is canceled.
@@ -69,8 +69,7 @@ func (o *statusObserver) handleEvent(event watch.Event) {
 	if o.ready && !isTrue(obj, "Ready") {
 		return
 	}
-	value, _, _ := unstructured.NestedString(obj.Object, "status", "shown", o.requirement)
-	if _, ok := o.seen[obj.GetName()]; !ok && o.value != "" && value == o.value {
+	if _, ok := o.seen[obj.GetName()]; !ok && o.match != nil && o.match(obj) {
 		o.seen[obj.GetName()] = now
 	}
 }
@@ -101,9 +100,32 @@ func isTrue(obj *unstructured.Unstructured, conditionType string) bool {
 
 // expect resets the observer and sets the expected value of a requirement.
 func (o *statusObserver) expect(requirement, value string) {
+	o.expectFunc(requirement+"="+value, func(obj *unstructured.Unstructured) bool {
+		shown, _, _ := unstructured.NestedString(obj.Object, "status", "shown", requirement)
+		return shown == value
+	})
+}
+
+// expectFunc is like expect for any state of an object.
+func (o *statusObserver) expectFunc(description string, match func(*unstructured.Unstructured) bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.requirement, o.value, o.seen = requirement, value, map[string]time.Time{}
+	o.expected = description
+	o.match = match
+	o.seen = map[string]time.Time{}
+}
+
+// timeUntil returns the time from the start of action until count objects are as expected.
+func (o *statusObserver) timeUntil(ctx context.Context, count int, action func() error) (time.Duration, error) {
+	started := time.Now()
+	if err := action(); err != nil {
+		return 0, err
+	}
+	took, err := o.latencies(ctx, started, count)
+	if err != nil {
+		return 0, err
+	}
+	return slices.Max(took), nil
 }
 
 // latencies waits until count objects report the value, and returns their sorted latencies.
@@ -116,7 +138,7 @@ func (o *statusObserver) latencies(ctx context.Context, since time.Time, count i
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if err != nil {
-		return nil, fmt.Errorf("%w: %d show %s=%s", err, len(o.seen), o.requirement, o.value)
+		return nil, fmt.Errorf("%w: %d show %s", err, len(o.seen), o.expected)
 	}
 	took := make([]time.Duration, 0, len(o.seen))
 	for _, at := range o.seen {

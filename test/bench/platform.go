@@ -43,9 +43,6 @@ const (
 	// change phase, while the other XRs are idle.
 	latencySamples = 7
 	stagedSamples  = 5
-	// providerPause follows each sample that waits for the provider, so that the provider's client
-	// rate limit does not delay the next one.
-	providerPause = 5 * time.Second
 )
 
 // apps are the XRs of the platform. They are cluster-scoped, so the subject has no name.
@@ -58,7 +55,8 @@ type platformOptions struct {
 	workloads                   []string
 	xrs, chain, width, crds     int
 	crdFiles                    []string // nil if the CRDs are generated
-	rest                        time.Duration
+	variant, unthrottled        string
+	rest, limit                 time.Duration
 }
 
 func parsePlatformOptions(args []string) (o platformOptions, err error) {
@@ -79,12 +77,21 @@ func parsePlatformOptions(args []string) (o platformOptions, err error) {
 	flags.IntVar(&o.chain, "chain", 50, "Number of resources in the chain.")
 	flags.IntVar(&o.width, "width", 1000, "Number of resources of the wide XR.")
 	flags.IntVar(&o.crds, "crd-count", 442, "Number of CRDs of the large provider.")
+	flags.DurationVar(&o.limit, "limit", 2*time.Minute, "Time limit of each phase of the chain, wide and scheduler workloads.")
+	flags.StringVar(&o.variant, "variant", "", "Variant of the scheduler workload: reactTo, minInterval, example or serial.")
+	flags.StringVar(&o.unthrottled, "unthrottled", "", "Package of a provider-nop without a client rate limit, for that cluster.")
 	crdDir := flags.String("crds", "", "Directory of YAML files with one CRD each. If empty, the CRDs are generated.")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
 	if min(o.xrs, o.chain, o.width, o.crds) < 1 {
 		return o, errors.New("--xrs, --chain, --width and --crd-count must be at least 1")
+	}
+	if o.limit <= 0 || o.limit > waitTimeout {
+		return o, fmt.Errorf("--limit must be positive and at most %s", waitTimeout)
+	}
+	if _, ok := schedulerVariants[o.variant]; !ok {
+		return o, fmt.Errorf("--variant: there is no variant %q", o.variant)
 	}
 	o.workloads = strings.Split(*names, ",")
 	for _, name := range o.workloads {
@@ -104,7 +111,7 @@ func (o *platformOptions) runs(workload string) bool { return slices.Contains(o.
 
 // composes reports whether any workload needs the functions.
 func (o *platformOptions) composes() bool {
-	return o.runs(comparison.XRs) || o.runs(comparison.Chain) || o.runs(comparison.Wide)
+	return o.runs(comparison.XRs) || o.runs(comparison.Chain) || o.runs(comparison.Wide) || o.runs(comparison.Scheduler)
 }
 
 func runPlatform(ctx context.Context, args []string) error {
@@ -155,10 +162,11 @@ type platformRun struct {
 	warmedUp time.Time
 
 	// The local or the cluster mode sets these fields before it measures a workload.
-	engine         *monitoredOperator // has only a process in a cluster
-	serviceAccount string             // of the engine
-	functions      []scraper          // in pipeline order
-	pushOptions    []remote.Option    // for the registry
+	engine          *monitoredOperator // has only a process in a cluster
+	serviceAccount  string             // of the engine
+	functions       []scraper          // in pipeline order
+	exampleFunction scraper            // set only for the scheduler variants that call it
+	pushOptions     []remote.Option    // for the registry
 }
 
 func newPlatformRun(o platformOptions, cfg *rest.Config) (*platformRun, error) {
@@ -181,6 +189,7 @@ func newPlatformRun(o platformOptions, cfg *rest.Config) (*platformRun, error) {
 			Workloads: o.workloads,
 			Parameters: comparison.Parameters{
 				XRs: o.xrs, RestSeconds: o.rest.Seconds(), Chain: o.chain, Width: o.width, CRDs: o.crds, GeneratedCRDs: o.crdFiles == nil,
+				Unthrottled: o.unthrottled != "",
 			},
 		},
 	}, nil
@@ -205,13 +214,17 @@ func (r *platformRun) measureCompositions(ctx context.Context) error {
 	defer stopObserver()
 	steps := []func(context.Context) error{r.warmUp}
 	if r.runs(comparison.XRs) {
-		steps = append(steps, r.measureStaged, r.measureCreations, r.measurePhases, r.checkSecrets, r.measureEdits, r.measureLongTTL, r.pauseAll)
+		steps = append(steps, r.measureStaged, r.measureCreations, r.measurePhases, r.checkSecrets, r.measureEdits, r.measureLongTTL,
+			func(ctx context.Context) error { return r.pauseAll(ctx, apps) })
 	}
 	if r.runs(comparison.Chain) {
 		steps = append(steps, r.measureChain)
 	}
 	if r.runs(comparison.Wide) {
 		steps = append(steps, r.measureWide)
+	}
+	if r.runs(comparison.Scheduler) {
+		steps = append(steps, r.measureScheduler)
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {
@@ -223,6 +236,9 @@ func (r *platformRun) measureCompositions(ctx context.Context) error {
 
 // save prints the result's figures, and writes the result to a file that is named after the engine.
 func (r *platformRun) save() error {
+	if r.variant != "" {
+		r.result.Engine += " " + r.variant
+	}
 	fmt.Print(string(r.result.Figures(r.engine.build.suffix)))
 	raw, err := json.MarshalIndent(r.result, "", "  ")
 	if err != nil {
@@ -253,7 +269,7 @@ func (r *platformRun) warmUp(ctx context.Context) (err error) {
 	if _, err := r.createOne(ctx, name); err != nil {
 		return err
 	}
-	if err := r.pause(ctx, name); err != nil {
+	if err := r.pause(ctx, apps, name); err != nil {
 		return err
 	}
 	_, err = r.waitQuiet(ctx)
@@ -261,16 +277,27 @@ func (r *platformRun) warmUp(ctx context.Context) (err error) {
 	return err
 }
 
-func (r *platformRun) pause(ctx context.Context, name string) error {
-	return r.patch(ctx, apps.resource, name, `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`)
+func (r *platformRun) pause(ctx context.Context, s *subject, name string) error {
+	const patch = `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`
+	_, err := r.env.objects(s).Patch(ctx, name, types.MergePatchType, []byte(patch), metav1.PatchOptions{})
+	return err
 }
 
-func (r *platformRun) pauseAll(ctx context.Context) error {
-	list, err := r.env.objects(apps).List(ctx, metav1.ListOptions{})
+func (r *platformRun) pauseAll(ctx context.Context, s *subject) error {
+	list, err := r.env.objects(s).List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return err
 	}
-	return r.env.each(len(list.Items), func(_ string, i int) error { return r.pause(ctx, list.Items[i].GetName()) })
+	return r.env.each(len(list.Items), func(_ string, i int) error { return r.pause(ctx, s, list.Items[i].GetName()) })
+}
+
+// providerPause follows each sample that waits for the provider, so that the client rate limit of the
+// published provider-nop does not delay the next one.
+func (r *platformRun) providerPause() time.Duration {
+	if r.cluster != "" && r.unthrottled == "" {
+		return 5 * time.Second
+	}
+	return 500 * time.Millisecond
 }
 
 // measureStaged times XRs with dependent stages, one at a time, on an idle engine.
@@ -290,7 +317,7 @@ func (r *platformRun) measureStaged(ctx context.Context) error {
 			return err
 		}
 		took, err := observer.latencies(ctx, started, 1)
-		if err := errors.Join(err, r.pause(ctx, name), sleep(ctx, providerPause)); err != nil {
+		if err := errors.Join(err, r.pause(ctx, apps, name), sleep(ctx, r.providerPause())); err != nil {
 			return fmt.Errorf("staged XR: %w", err)
 		}
 		r.result.Staged = append(r.result.Staged, float64(took[0].Milliseconds())/1000)
@@ -306,7 +333,7 @@ func (r *platformRun) measureCreations(ctx context.Context) error {
 	for i := range latencySamples {
 		name := "lone-" + strconv.Itoa(i)
 		took, err := r.createOne(ctx, name)
-		if err := errors.Join(err, r.pause(ctx, name), sleep(ctx, providerPause)); err != nil {
+		if err := errors.Join(err, r.pause(ctx, apps, name), sleep(ctx, r.providerPause())); err != nil {
 			return fmt.Errorf("creation of one XR: %w", err)
 		}
 		r.result.CreateOne = append(r.result.CreateOne, milliseconds(took))
@@ -319,8 +346,11 @@ func (r *platformRun) measurePhases(ctx context.Context) error {
 		return err
 	}
 	// All responses of a new function expire at the end of its rollout period, which is not a cost at rest.
-	if err := sleep(ctx, time.Until(r.warmedUp.Add(runner.DefaultRolloutPeriod))); err != nil {
-		return err
+	// A function that the package manager runs has no such period.
+	if r.cluster == "" {
+		if err := sleep(ctx, time.Until(r.warmedUp.Add(runner.DefaultRolloutPeriod))); err != nil {
+			return err
+		}
 	}
 	if err := r.runPhase(ctx, platformPhase{name: "rest", result: &r.result.Rest, action: r.idle}); err != nil {
 		return err
@@ -362,15 +392,7 @@ func (r *platformRun) idle(ctx context.Context) (time.Duration, error) {
 // value in their status.
 func (r *platformRun) timeUntilShown(ctx context.Context, count int, field, value string, action func() error) (time.Duration, error) {
 	r.observer.expect(field, value)
-	started := time.Now()
-	if err := action(); err != nil {
-		return 0, err
-	}
-	took, err := r.observer.latencies(ctx, started, count)
-	if err != nil {
-		return 0, err
-	}
-	return slices.Max(took), nil
+	return r.observer.timeUntil(ctx, count, action)
 }
 
 func (r *platformRun) createAll(ctx context.Context) (time.Duration, error) {

@@ -36,6 +36,9 @@ func measureClusterPlatform(ctx context.Context, o platformOptions) error {
 	if o.before != "" || o.profiles != "" {
 		return errors.New("--before and --profiles cannot be used with --cluster")
 	}
+	if schedulerVariants[o.variant].example {
+		return errors.New("the example scheduler has no package: run this variant without --cluster")
+	}
 	if o.runs(comparison.Provider) && o.registry == "" {
 		return errors.New("the provider workload pushes a package: set REGISTRY, or select other WORKLOADS")
 	}
@@ -161,6 +164,7 @@ func (r *platformRun) installPackages(ctx context.Context) error {
 		spec, _ := obj.Object["spec"].(map[string]any)
 		if obj.GetName() == providerNop {
 			spec["runtimeConfigRef"] = map[string]any{"name": providerNop}
+			spec["package"] = cmp.Or(r.unthrottled, fmt.Sprint(spec["package"]))
 		}
 		r.result.Packages = append(r.result.Packages, fmt.Sprint(spec["package"]))
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/scheduler"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/autoready"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
@@ -35,8 +36,27 @@ var platformFunctions = []string{"function-environment-configs", "function-go-te
 
 var platformHandlers = map[string]functions.Handler{
 	"function-environment-configs": environmentconfigs.Handle,
-	"function-go-templating":       templates.Handle,
+	"function-go-templating":       handleTemplate,
 	"function-auto-ready":          autoready.HandleConditions,
+	exampleFunction: func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		return scheduler.Server{}.RunFunction(context.Background(), req)
+	},
+}
+
+// handleTemplate also copies the required resources to the context, as function-go-templating does.
+func handleTemplate(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp, err := templates.Handle(req)
+	if err != nil {
+		return nil, err
+	}
+	for name, required := range req.GetRequiredResources() {
+		objects := make([]any, len(required.GetItems()))
+		for i, item := range required.GetItems() {
+			objects[i] = item.GetResource().AsMap()
+		}
+		respond.Context(rsp, name, objects)
+	}
+	return rsp, nil
 }
 
 // serveStep serves one of the platform's functions and its metrics until ctx is canceled.

@@ -12,9 +12,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
 )
 
-// largeXRLimit ends the wait for the XR of the chain or the wide workload.
-const largeXRLimit = 2 * time.Minute
-
 func (r *platformRun) measureChain(ctx context.Context) error {
 	return r.measureLargeXR(ctx, comparison.Chain, r.chain, &r.result.Chain)
 }
@@ -32,20 +29,16 @@ func (r *platformRun) measureLargeXR(ctx context.Context, name string, count int
 	if _, err := r.waitNoRequests(ctx); err != nil {
 		return err
 	}
-	var timedOut bool
-	action := func(ctx context.Context) (time.Duration, error) {
-		limited, cancel := context.WithTimeout(ctx, largeXRLimit)
-		defer cancel()
+	action := func(limited context.Context) (time.Duration, error) {
 		spec := map[string]any{size: name, "crossplane": map[string]any{"compositionRef": map[string]any{"name": name}}}
 		took, err := r.timeUntilShown(limited, 1, size, name, func() error { return r.env.create(ctx, apps, name, spec) })
-		if timedOut = err != nil && errors.Is(limited.Err(), context.DeadlineExceeded); timedOut {
-			return largeXRLimit, r.pause(ctx, name)
+		if err != nil {
+			return 0, errors.Join(err, r.pause(ctx, apps, name)) // The counts end at the limit.
 		}
-		return took, err
+		return took, nil
 	}
-	if err := r.runPhase(ctx, platformPhase{name: name, result: result, action: action, settle: r.waitQuiet}); err != nil {
+	if err := r.runPhase(ctx, platformPhase{name: name, result: result, action: action, settle: r.waitQuiet, limit: r.limit}); err != nil {
 		return err
 	}
-	result.TimedOut = timedOut
-	return r.pause(ctx, name)
+	return r.pause(ctx, apps, name)
 }

@@ -83,8 +83,16 @@ func (l *localPlatform) runCompositions(ctx context.Context) error {
 		return err
 	}
 	for _, function := range platformFunctions {
-		if err := l.startFunction(ctx, function); err != nil {
+		scrape, err := l.startFunction(ctx, function)
+		if err != nil {
 			return fmt.Errorf("cannot start %s: %w", function, err)
+		}
+		l.functions = append(l.functions, scrape)
+	}
+	if schedulerVariants[l.variant].example {
+		var err error
+		if l.exampleFunction, err = l.startFunction(ctx, exampleFunction); err != nil {
+			return fmt.Errorf("cannot start the example scheduler: %w", err)
 		}
 	}
 	if err := l.startProvider(ctx); err != nil {
@@ -132,21 +140,20 @@ func (l *localPlatform) stopChildren(failure error) error {
 	return failure
 }
 
-func (l *localPlatform) startFunction(ctx context.Context, name string) error {
+func (l *localPlatform) startFunction(ctx context.Context, name string) (scraper, error) {
 	self, selfErr := os.Executable()
 	address, addressErr := controlplane.FreeAddress(ctx)
 	metricsAddress, metricsErr := controlplane.FreeAddress(ctx)
 	if err := errors.Join(selfErr, addressErr, metricsErr); err != nil {
-		return err
+		return nil, err
 	}
 	if _, err := l.startChild(name, self, stepCommand, name, l.local.dir, address, metricsAddress); err != nil {
-		return err
+		return nil, err
 	}
-	l.functions = append(l.functions, func(ctx context.Context) (metrics, error) {
-		return httpGet(ctx, http.DefaultClient, "http://"+metricsAddress+"/metrics")
-	})
 	_, err := l.local.RegisterFunction(ctx, name, address)
-	return err
+	return func(ctx context.Context) (metrics, error) {
+		return httpGet(ctx, http.DefaultClient, "http://"+metricsAddress+"/metrics")
+	}, err
 }
 
 func (l *localPlatform) startProvider(ctx context.Context) error {

@@ -40,6 +40,23 @@ type platformPhase struct {
 	action func(context.Context) (time.Duration, error)
 	// settle, if set, extends the counts after the action. It reports whether the engine became quiet.
 	settle func(context.Context) (bool, error)
+	// limit, if set, ends the action without failing the benchmark.
+	limit time.Duration
+	// mayBeSilent is true if the action need not cause any API request.
+	mayBeSilent bool
+}
+
+func (p platformPhase) runAction(ctx context.Context) (took time.Duration, timedOut bool, err error) {
+	if p.limit > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, p.limit)
+		defer cancel()
+	}
+	took, err = p.action(ctx)
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return p.limit, true, nil
+	}
+	return took, false, err
 }
 
 // platformCounters are totals since each process started. CPU times are in seconds.
@@ -90,9 +107,9 @@ func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
 		return err
 	}
 	started := time.Now()
-	took, err := p.action(ctx)
+	took, timedOut, err := p.runAction(ctx)
 	quiet := true
-	if err == nil && p.settle != nil {
+	if err == nil && !timedOut && p.settle != nil {
 		quiet, err = p.settle(ctx)
 	}
 	if err != nil {
@@ -110,13 +127,13 @@ func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
 		return err
 	}
 	*p.result = comparison.Phase{
-		Seconds: round(took.Seconds()), CountedSeconds: round(ended.Sub(started).Seconds()), NeverQuiet: !quiet,
+		Seconds: round(took.Seconds()), CountedSeconds: round(ended.Sub(started).Seconds()), NeverQuiet: !quiet, TimedOut: timedOut,
 		PipelineRuns: after.runs - before.runs, FunctionCalls: after.calls - before.calls, Reconciles: after.reconciles - before.reconciles,
 		OperatorCPU: round(after.engineCPU - before.engineCPU), FunctionCPU: round(after.functionCPU - before.functionCPU),
 		APIServerCPU: round(after.apiServerCPU - before.apiServerCPU), ResidentMiB: round(resident), PeakMiB: round(peak),
 	}
 	p.result.Requests, p.result.RequestsByType = countRequests(entries)
-	if p.settle != nil && p.result.Requests == 0 {
+	if p.settle != nil && !p.mayBeSilent && !timedOut && p.result.Requests == 0 {
 		return fmt.Errorf("%s has no requests of %s: log all requests at level Metadata, without rotation", log.Path, user)
 	}
 	return nil
@@ -166,16 +183,25 @@ func (r *platformRun) waitNoRequests(ctx context.Context) (bool, error) {
 
 // waitQuiet reports whether the engine became quiet within quietLimit.
 func (r *platformRun) waitQuiet(ctx context.Context) (bool, error) {
-	runs, lastRun := 0.0, time.Now()
-	for started := lastRun; time.Since(started) < quietLimit; {
-		m, err := r.functions[len(r.functions)-1](ctx)
+	return waitFunctionQuiet(ctx, r.functions[len(r.functions)-1], quietPeriod, quietLimit)
+}
+
+// waitFunctionQuiet reports whether, within the limit, a function was idle for the period.
+func waitFunctionQuiet(ctx context.Context, scrape scraper, period, limit time.Duration) (bool, error) {
+	// An overloaded function can work on its calls for seconds without receiving another.
+	const idleCPUSeconds = 0.2
+	var previous metrics
+	lastBusy := time.Now()
+	for started := lastBusy; time.Since(started) < limit; {
+		m, err := scrape(ctx)
 		if err != nil {
-			return false, fmt.Errorf("cannot read the last function's metrics: %w", err)
+			return false, fmt.Errorf("cannot read a function's metrics: %w", err)
 		}
-		if now := m.sum(callsMetric, ""); now != runs {
-			runs, lastRun = now, time.Now()
+		if m.sum(callsMetric, "") != previous.sum(callsMetric, "") || m.sum(cpuMetric, "")-previous.sum(cpuMetric, "") > idleCPUSeconds {
+			lastBusy = time.Now()
 		}
-		if time.Since(lastRun) >= quietPeriod {
+		previous = m
+		if time.Since(lastBusy) >= period {
 			return true, nil
 		}
 		if err := sleep(ctx, time.Second); err != nil {

@@ -56,6 +56,17 @@ func TestTableTakesTheMediansOfEachEngine(t *testing.T) {
 	}
 }
 
+func TestSchedulerSlowdownExcludesTheFirstArrival(t *testing.T) {
+	t.Parallel()
+	table := string(Table([]*Result{{
+		Workloads: []string{Scheduler}, Arrivals: Phase{Seconds: 1.1},
+		PlaceIdle: []float64{90, 100, 500}, PlaceInTurn: []float64{100, 200, 200, 300, 300},
+	}}))
+	if want := "relative to an idle fleet | 2.5 x |"; !strings.Contains(table, want) {
+		t.Errorf("the table lacks %q:\n%s", want, table)
+	}
+}
+
 func TestChartIsValidAndToScale(t *testing.T) {
 	t.Parallel()
 	svg := string(Chart(pair))
@@ -70,7 +81,9 @@ func TestChartIsValidAndToScale(t *testing.T) {
 func TestReadRejectsDifferentWorkloads(t *testing.T) {
 	t.Parallel()
 	a, b := filepath.Join(t.TempDir(), "a.json"), filepath.Join(t.TempDir(), "b.json")
-	err := errors.Join(os.WriteFile(a, []byte(`{"parameters":{"xrs":1}}`), 0o600), os.WriteFile(b, []byte(`{"parameters":{"xrs":2}}`), 0o600))
+	err := errors.Join(
+		os.WriteFile(a, []byte(`{"workloads":["xrs"],"parameters":{"xrs":1}}`), 0o600),
+		os.WriteFile(b, []byte(`{"workloads":["xrs"],"parameters":{"xrs":2}}`), 0o600))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,14 +20,21 @@ import (
 
 // These are the names of the workloads.
 const (
-	XRs      = "xrs"
-	Chain    = "chain"
-	Wide     = "wide"
-	Provider = "provider"
+	XRs       = "xrs"
+	Chain     = "chain"
+	Wide      = "wide"
+	Scheduler = "scheduler"
+	Provider  = "provider"
+)
+
+// These are the numbers of new XRs and of heartbeats in the scheduler workload.
+const (
+	Arrivals   = 5
+	Heartbeats = 10
 )
 
 // Workloads lists the workloads in the order in which they run.
-var Workloads = []string{XRs, Chain, Wide, Provider}
+var Workloads = []string{XRs, Chain, Wide, Scheduler, Provider}
 
 // DryRunSuffix ends the keys of dry runs in Phase.RequestsByType.
 const DryRunSuffix = " (dry run)"
@@ -64,6 +71,13 @@ type Result struct {
 	Chain Phase `json:"chain,omitzero"`
 	Wide  Phase `json:"wide,omitzero"`
 
+	FirstCluster Phase `json:"firstCluster,omitzero"`
+	Arrivals     Phase `json:"arrivals,omitzero"`
+	Heartbeats   Phase `json:"heartbeats,omitzero"`
+	// PlaceIdle and PlaceInTurn are the times to place single XRs: on an idle fleet, and in Arrivals.
+	PlaceIdle   []float64 `json:"placeIdleMilliseconds,omitempty"`
+	PlaceInTurn []float64 `json:"placeInTurnMilliseconds,omitempty"`
+
 	Install Phase `json:"install,omitzero"`
 	Upgrade Phase `json:"upgrade,omitzero"`
 	// UpgradeGap is the time during Upgrade in which the provider had no Deployment.
@@ -75,11 +89,29 @@ type Parameters struct {
 	XRs         int     `json:"xrs"`
 	RestSeconds float64 `json:"restSeconds"`
 	Provider    string  `json:"provider"`
+	// Unthrottled is true if provider-nop had no client rate limit.
+	Unthrottled bool `json:"unthrottled,omitempty"`
 	// Chain and Width are numbers of composed resources.
 	Chain         int  `json:"chain"`
 	Width         int  `json:"width"`
 	CRDs          int  `json:"crds"`
 	GeneratedCRDs bool `json:"generatedCRDs"`
+}
+
+// of returns the parameters that affect a workload. Provider tells local runs from those on a cluster.
+func (p Parameters) of(workload string) Parameters {
+	if workload == Scheduler {
+		return Parameters{XRs: p.XRs, Provider: p.Provider}
+	}
+	return p
+}
+
+// isIncomparable reports whether the results are from different environments, or ran the same workload
+// with different parameters.
+func (r *Result) isIncomparable(other *Result) bool {
+	return r.Machine != other.Machine || r.Kubernetes != other.Kubernetes || slices.ContainsFunc(r.Workloads, func(workload string) bool {
+		return slices.Contains(other.Workloads, workload) && r.Parameters.of(workload) != other.Parameters.of(workload)
+	})
 }
 
 // Phase is the cost of one phase of a workload.
@@ -136,8 +168,8 @@ func (p *Phase) splitRequests() (reads, writes, dryRuns float64) {
 	return reads, writes, dryRuns
 }
 
-// Read reads one or more JSON files. It fails unless they share their parameters, machine and
-// Kubernetes version.
+// Read reads one or more JSON files. It fails unless they share their machine, their Kubernetes
+// version and the parameters of each workload.
 func Read(paths []string) ([]*Result, error) {
 	if len(paths) == 0 {
 		return nil, errors.New("name at least one result file")
@@ -153,8 +185,8 @@ func Read(paths []string) ([]*Result, error) {
 			return nil, fmt.Errorf("cannot parse %s: %w", path, err)
 		}
 		results = append(results, r)
-		if first := results[0]; r.Parameters != first.Parameters || r.Machine != first.Machine || r.Kubernetes != first.Kubernetes {
-			return nil, fmt.Errorf("cannot compare %s with %s: repeat it with the same parameters, machine and Kubernetes version", path, paths[0])
+		if i := slices.IndexFunc(results, r.isIncomparable); i >= 0 {
+			return nil, fmt.Errorf("cannot compare %s with %s: repeat it with the same parameters, machine and Kubernetes version", path, paths[i])
 		}
 	}
 	return results, nil

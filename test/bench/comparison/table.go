@@ -43,6 +43,8 @@ func (r *Result) figures(workload string) []figure {
 		l.addLargeXR("chain_", fmt.Sprintf("A chain of %s resources", count(float64(r.Parameters.Chain))), &r.Chain)
 	case Wide:
 		l.addLargeXR("wide_", fmt.Sprintf("One XR with %s resources", count(float64(r.Parameters.Width))), &r.Wide)
+	case Scheduler:
+		r.addScheduler(l)
 	case Provider:
 		l.addProvider("install_", fmt.Sprintf("Install a %d-CRD provider", r.Parameters.CRDs), &r.Install)
 		l.addProvider("upgrade_", "Upgrade the provider, with the same CRDs", &r.Upgrade)
@@ -78,6 +80,32 @@ func (r *Result) addXRs(l *figureList) {
 	l.add("staged", "Time for four dependent stages", "s", median(r.Staged))
 	l.start("", "All phases above")
 	l.add("peak_memory", "Peak operator memory", "MiB", max(r.Change.PeakMiB, r.LongTTL.PeakMiB))
+}
+
+func (r *Result) addScheduler(l *figureList) {
+	phase := func(prefix, scenario, timeTitle string, p *Phase) {
+		l.start(prefix, scenario)
+		l.timedOut = p.TimedOut
+		if timeTitle != "" {
+			l.add("time", timeTitle, "s", p.Seconds)
+		}
+		l.add("pipeline_runs", "Pipeline runs", "", p.PipelineRuns)
+		l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
+		l.add("function_cpu", "Function CPU", "s", p.FunctionCPU)
+	}
+	phase("first_cluster_", fmt.Sprintf("Schedule %d XRs on a new cluster", r.Parameters.XRs), "Time until all are placed", &r.FirstCluster)
+	l.add("peak_memory", "Peak operator memory", "MiB", r.FirstCluster.PeakMiB)
+	l.start("", "Schedule one more XR")
+	idle := median(r.PlaceIdle)
+	l.add("place_idle", "Time on an idle fleet", "ms", idle)
+	phase("arrivals_", fmt.Sprintf("Schedule %d XRs, one after another", Arrivals), "Time until all are placed", &r.Arrivals)
+	// The first XR arrives on an idle fleet, so the mean covers the others.
+	var slowdown float64
+	if idle > 0 && len(r.PlaceInTurn) > 0 {
+		slowdown = (1000*r.Arrivals.Seconds - r.PlaceInTurn[0]) / (Arrivals - 1) / idle
+	}
+	l.add("slowdown", "Time for each, relative to an idle fleet", "x", slowdown)
+	phase("heartbeats_", fmt.Sprintf("%d heartbeats of that cluster", Heartbeats), "", &r.Heartbeats)
 }
 
 func (l *figureList) addLargeXR(prefix, scenario string, p *Phase) {
@@ -153,8 +181,8 @@ func median(samples []float64) float64 {
 // text returns the rounded value with its unit.
 func (f figure) text() string {
 	text := strings.TrimSpace(count(f.value) + " " + f.unit)
-	if f.unit == "s" {
-		text = fmt.Sprintf("%.1f s", f.value)
+	if f.unit == "s" || f.unit == "x" {
+		text = fmt.Sprintf("%.1f %s", f.value, f.unit)
 	}
 	if f.timedOut {
 		return "over " + text

@@ -23,15 +23,13 @@ import (
 	watchtools "k8s.io/client-go/tools/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/examples/scheduler/burst"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
 func newMeasurement(t *testing.T) *framework.Env {
 	t.Helper()
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("run make bench BENCH=scheduling")
+		t.Skip("run make bench BENCH=fairness")
 	}
 	env := framework.New(t)
 	env.StartOperator(framework.ExactCounts)
@@ -45,20 +43,6 @@ func logRatio(t *testing.T, name string, measured, baseline []time.Duration) {
 	t.Logf("figure %s=%.1f ms", name, median(measured))
 	t.Logf("figure %s_baseline=%.1f ms", name, median(baseline))
 	t.Logf("figure %s_ratio=%.2f x", name, median(measured)/median(baseline))
-}
-
-func TestMeasureSerialBurst(t *testing.T) {
-	env := installScheduler(newMeasurement(t))
-	times := map[string][]time.Duration{}
-	for _, mode := range []string{v1.ReconcileModeSerial, v1.ReconcileModeParallel} {
-		env.setMode(mode)
-		for range 3 {
-			b, took := env.runBurst((*burst.Burst).Submit)
-			t.Logf("%s: peak %d GPUs, %d evictions, %s", mode, b.PeakGPUs, b.Evictions, took)
-			times[mode] = append(times[mode], took)
-		}
-	}
-	logRatio(t, "serial_burst", times[v1.ReconcileModeSerial], times[v1.ReconcileModeParallel])
 }
 
 // One namespace keeps 300 XRs queued by changing a ConfigMap that they all copy to their status.

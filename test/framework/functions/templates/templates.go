@@ -29,6 +29,7 @@ const annotationReady = "gotemplating.fn.crossplane.io/ready"
 
 var helpers = template.FuncMap{
 	"randAlphaNum": rand.String,
+	"add1":         func(n int) int { return n + 1 },
 	"quote":        strconv.Quote,
 	"b64enc":       func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) },
 }
