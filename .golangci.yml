@@ -141,7 +141,7 @@ linters:
           files: ["**/internal/**", "!**/internal/{plugin,preview,rollout,composer/selection}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/rollout, desc: rollout is above this folder}]
         composer:
-          files: ["**/internal/**", "!**/internal/{plugin,query,preview,rollout,composer}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,query,preview,composer}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: composer is above this folder}]
         function:
           files: ["**/internal/**", "!**/internal/{plugin,query,preview,selectioncache,composer,function}/**", "!$test"]
@@ -183,6 +183,12 @@ linters:
             - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/plan$, desc: stages exchange only the values of package model}
             - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/execute$, desc: stages exchange only the values of package model}
             - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/report$, desc: stages exchange only the values of package model}
+        model:
+          files: ["**/internal/composer/model/**"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: model imports no stage or helper}]
+        rollout-below-composer:
+          files: ["**/internal/rollout/**"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: the select stage imports rollout}]
         reconciler:
           files: ["**/controllers/composite/**", "**/internal/composer/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/shard, desc: the path of an XR knows nothing of shards}]
@@ -207,9 +213,8 @@ linters:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/composer/contenthash$
-            - github.com/crosswatch-io/crosswatch/internal/composer/render$
-            - github.com/crosswatch-io/crosswatch/internal/composer/revision$
+            - github.com/crosswatch-io/crosswatch/internal/composer/identity$
+            - github.com/crosswatch-io/crosswatch/internal/composer/model$
             - github.com/crosswatch-io/crosswatch/internal/event$
             - github.com/crosswatch-io/crosswatch/internal/function$
             - github.com/crosswatch-io/crosswatch/internal/gitops$
@@ -225,6 +230,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr$
             - github.com/crosswatch-io/crosswatch/internal/xr/health$
             - github.com/crosswatch-io/crosswatch/internal/xr/protect$
+            - github.com/crosswatch-io/crosswatch/internal/xr/revision$
             - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
           deny:
             - {pkg: github.com/crosswatch-io/crosswatch/, desc: the plugin links no operator code}
@@ -232,20 +238,20 @@ linters:
         # No Kubernetes client, gRPC or metrics.
         pure:
           list-mode: strict
-          files: ["**/internal/{function/pipeline,composer/deletion,composer/guard,composer/model,composer/plan,composer/render,composer/revision,composer/run,rollout,xr/protect,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
-          allow: [$gostd, github.com/Masterminds/semver/, github.com/robfig/cron/v3$, google.golang.org/protobuf/,
+          files: ["**/internal/{function/pipeline,composer/hold,composer/guard,composer/model,composer/plan,composer/identity,xr/revision,composer/run,rollout,xr/protect,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
+          allow: [$gostd, github.com/Masterminds/semver/, github.com/robfig/cron/v3$, google.golang.org/protobuf/, sigs.k8s.io/yaml$,
             k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/, k8s.io/utils/,
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/apierror$,
             github.com/crosswatch-io/crosswatch/internal/dependency$, github.com/crosswatch-io/crosswatch/internal/function/pipeline$,
             github.com/crosswatch-io/crosswatch/internal/jsonhash$, github.com/crosswatch-io/crosswatch/internal/redact$,
-            github.com/crosswatch-io/crosswatch/internal/composer/revision$, github.com/crosswatch-io/crosswatch/internal/event$,
-            github.com/crosswatch-io/crosswatch/internal/composer/deletion$, github.com/crosswatch-io/crosswatch/internal/composer/guard$,
-            github.com/crosswatch-io/crosswatch/internal/composer/model$, github.com/crosswatch-io/crosswatch/internal/composer/render$,
+            github.com/crosswatch-io/crosswatch/internal/xr/revision$, github.com/crosswatch-io/crosswatch/internal/event$,
+            github.com/crosswatch-io/crosswatch/internal/composer/hold$, github.com/crosswatch-io/crosswatch/internal/composer/guard$,
+            github.com/crosswatch-io/crosswatch/internal/composer/model$, github.com/crosswatch-io/crosswatch/internal/composer/identity$,
             github.com/crosswatch-io/crosswatch/internal/xr$, github.com/crosswatch-io/crosswatch/internal/xr/protect$,
             github.com/crosswatch-io/crosswatch/internal/xr/xcrd$]
         # The plan, and the packages with which it decides. The time and random IDs are its inputs; see forbidigo.
         plan:
-          files: ["**/internal/composer/{plan,model,guard,deletion,render}/**", "!$test"]
+          files: ["**/internal/composer/{plan,model,guard,hold,identity}/**", "!$test"]
           deny:
             - {pkg: context, desc: the plan makes no request}
             - {pkg: net, desc: the plan makes no request}
@@ -288,7 +294,7 @@ linters:
           files: ["**/test/framework/**", "!$test"]
           allow: [github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/cmd/crosswatch/app$,
             github.com/crosswatch-io/crosswatch/internal/engine, github.com/crosswatch-io/crosswatch/internal/xr$,
-            github.com/crosswatch-io/crosswatch/internal/composer/contenthash$, github.com/crosswatch-io/crosswatch/examples/scheduler/function/server$,
+            github.com/crosswatch-io/crosswatch/internal/xr/revision$, github.com/crosswatch-io/crosswatch/examples/scheduler/function/server$,
             github.com/crosswatch-io/crosswatch/examples/packages/bucket$, github.com/crosswatch-io/crosswatch/test/framework]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/, desc: use the operator through package app}]
 
@@ -300,7 +306,7 @@ linters:
         linters: [cyclop, errchkjson, funlen, gocognit, noctx, prealloc, unparam]
       - path: ^test/(integration|sim)/ # The linter does not see that the framework calls t.Parallel.
         linters: [tparallel]
-      - path-except: ^internal/composer/(plan|model|guard|deletion|render)/
+      - path-except: ^internal/composer/(plan|model|guard|hold|identity)/
         linters: [forbidigo]
         text: the time is an input of the plan
       - path: _test\.go$

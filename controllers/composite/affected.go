@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // affectedByRevisions returns the XRs to enqueue after a Composition's revisions changed. It skips

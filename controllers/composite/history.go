@@ -62,7 +62,7 @@ func requeueReason(last refreshState, refresh model.Refresh, now time.Time) quer
 
 // historyOutcome describes the finished reconcile. Every reader of the XR can read its history, so
 // an error is included only if Synced reports it, or if it is a busy function or pending revision.
-func historyOutcome(t *model.Trace, o report.Outcome) history.Outcome {
+func historyOutcome(t *model.Values, o report.Outcome) history.Outcome {
 	out := history.Outcome{Result: o.Result}
 	if t.Selection.Revision != nil {
 		out.Revision = t.Selection.Revision.Name

@@ -53,7 +53,7 @@ func TestHistoryTriggers(t *testing.T) {
 
 func TestHistoryOmitsErrorThatSyncedDoesNotReport(t *testing.T) {
 	o := report.Outcome{Ending: report.Unreported, Err: errors.New("cannot write the status: invalid value hunter2")}
-	if got := historyOutcome(&model.Trace{}, o).Error; got != messageUnreportedError {
+	if got := historyOutcome(&model.Values{}, o).Error; got != messageUnreportedError {
 		t.Errorf("got error %q", got)
 	}
 }

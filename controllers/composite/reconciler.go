@@ -20,9 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -135,7 +133,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if request.Partial {
 		handle.Fail() // only once, because a second call would drop what preceded the first
 	}
-	recording.End(historyOutcome(&request.Trace, o))
+	recording.End(historyOutcome(&request.Values, o))
 	return r.finish(handle, state, request, o, cause != nil)
 }
 
@@ -164,7 +162,7 @@ func newRequest(ctx context.Context, c *cluster.Client, handle reconcileHandle, 
 	}
 	if cause != nil {
 		const prefix = "a change to "
-		request.Trigger = deletion.Trigger{
+		request.Trigger = model.Trigger{
 			Log: prefix + cause.String(), Event: prefix + cause.Describe(x.GetNamespace()), OnXR: cause.Object == keyOf(x) && cause.Kind == x.GroupVersionKind(),
 		}
 	}
@@ -191,7 +189,7 @@ func replacePlaceholder(ctx context.Context, x *cluster.XR) error {
 
 // finish passes the outcome to the engine, and schedules the next reconcile.
 func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *composer.Request, o report.Outcome, triggered bool) (reconcile.Result, error) {
-	t, now, writes := &request.Trace, r.now(), writesOf(request)
+	t, now, writes := &request.Values, r.now(), writesOf(request)
 	cacheStale := r.barrier.finish(&t.Results, o, writes) || t.Observed.CacheStale || t.Results.CacheStale
 	deadline := report.Deadline(t, now)
 	state.finish(request, o, now)
@@ -215,11 +213,11 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 
 // writesOf returns the objects that a reconcile has changed, for the circuit breaker.
 func writesOf(request *composer.Request) []dependency.Write {
-	x, wrote := &request.Client.XR, request.Trace.Results.Wrote
+	x, wrote := &request.Client.XR, request.Values.Results.Wrote
 	// A nested XR with many resources writes its health many times, which is not an update loop.
 	if !x.Written || x.Latest.IsSynced() && !x.DriftCorrected &&
 		reflect.DeepEqual(xr.View(x.Before.WithoutHealth().Unstructured), xr.View(x.Latest.WithoutHealth().Unstructured)) {
 		return wrote
 	}
-	return append(wrote, dependency.Write{Reference: render.ReferenceTo(x.Before.Unstructured), DriftCorrected: x.DriftCorrected})
+	return append(wrote, dependency.Write{Reference: model.ReferenceTo(x.Before.Unstructured), DriftCorrected: x.DriftCorrected})
 }

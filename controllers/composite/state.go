@@ -73,10 +73,10 @@ func (s *xrState) setHeld(n int) {
 // finish records what a reconcile has held and refreshed.
 func (s *xrState) finish(request *composer.Request, o report.Outcome, now time.Time) {
 	s.setHeld(s.memory.Plan.Deletions.Held())
-	if request.Refresh.BypassCache && request.Trace.Results.Complete {
+	if request.Refresh.BypassCache && request.Values.Results.Complete {
 		s.refresh.requested, s.refresh.lastPoll = false, now
 	}
-	s.refresh.reconciled, s.refresh.failed, s.refresh.expires = true, o.NeedsRetry(), request.Trace.Desired.Pipeline.Expires
+	s.refresh.reconciled, s.refresh.failed, s.refresh.expires = true, o.NeedsRetry(), request.Values.Desired.Pipeline.Expires
 }
 
 // setRevision records the selected revision, which may be nil, and reports whether it changed. Restoring a removed

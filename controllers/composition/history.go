@@ -17,11 +17,10 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -39,7 +38,7 @@ func (h history) isCollectable() bool {
 	if h.limit() == 0 || int64(len(h.revisions)-1) <= h.limit() || h.composition.DeletionTimestamp != nil {
 		return false
 	}
-	hash, err := contenthash.Of(h.composition)
+	hash, err := revision.Hash(h.composition)
 	return err == nil && planFor(h.composition, hash, h.revisions).isNoop() && !slices.ContainsFunc(h.revisions, isOrphan)
 }
 

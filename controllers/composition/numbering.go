@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // plan describes a revision to create or update with the given number. The zero value is a no-op.
@@ -28,7 +28,7 @@ func planFor(c *v1.Composition, hash string, revisions []v1.CompositionRevision)
 	var current *v1.CompositionRevision
 	for i := range revisions {
 		highest = max(highest, revisions[i].Spec.Revision)
-		if revisions[i].Labels[v1.LabelCompositionHash] == contenthash.Label(hash) && isOwnedOrOrphaned(c, &revisions[i]) {
+		if revisions[i].Labels[v1.LabelCompositionHash] == revision.HashLabel(hash) && isOwnedOrOrphaned(c, &revisions[i]) {
 			current = newer(current, &revisions[i])
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 func newComposition(change ...func(*v1.Composition)) *v1.Composition {
@@ -32,7 +32,7 @@ func newComposition(change ...func(*v1.Composition)) *v1.Composition {
 
 func hashOf(t *testing.T, c *v1.Composition) string {
 	t.Helper()
-	hash, err := contenthash.Of(c)
+	hash, err := revision.Hash(c)
 	if err != nil {
 		t.Fatalf("Hash: %v", err)
 	}
@@ -99,7 +99,7 @@ func TestPlanFor(t *testing.T) {
 	hash := hashOf(t, c)
 	revision := func(name, hash string, number int64, owner types.UID) v1.CompositionRevision {
 		r := v1.CompositionRevision{
-			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1.LabelCompositionHash: contenthash.Label(hash)}},
+			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{v1.LabelCompositionHash: revision.HashLabel(hash)}},
 			Spec:       v1.CompositionRevisionSpec{Revision: number},
 		}
 		if owner != "" {

@@ -12,12 +12,12 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // PreviewRevisions returns the validated revisions that c would have if it were stored.
 func PreviewRevisions(ctx context.Context, reader client.Reader, c *v1.Composition) ([]v1.CompositionRevision, error) {
-	hash, err := contenthash.Of(c)
+	hash, err := revision.Hash(c)
 	if err != nil {
 		return nil, err
 	}

@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // reconciler creates and numbers CompositionRevisions.
@@ -38,7 +38,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	case c.DeletionTimestamp != nil:
 		return reconcile.Result{}, nil // the revisions are garbage collected
 	}
-	hash, err := contenthash.Of(c)
+	hash, err := revision.Hash(c)
 	if err != nil {
 		return reconcile.Result{}, err
 	}

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // nameHashLength is the number of hash characters in a revision's name.
@@ -23,7 +23,7 @@ func Snapshot(c *v1.Composition, hash string, number int64) *v1.CompositionRevis
 		labels = map[string]string{}
 	}
 	labels[v1.LabelCompositionName] = c.Name
-	labels[v1.LabelCompositionHash] = contenthash.Label(hash)
+	labels[v1.LabelCompositionHash] = revision.HashLabel(hash)
 	return &v1.CompositionRevision{
 		ObjectMeta: metav1.ObjectMeta{
 			Name:            c.Name + "-" + hash[:nameHashLength],

@@ -23,7 +23,7 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -32,7 +32,7 @@ import (
 
 // Reasons of events.
 const (
-	ReasonRunPipelineStep       = render.ReasonRunPipelineStep
+	ReasonRunPipelineStep       = identity.ReasonRunPipelineStep
 	ReasonInvalidPipeline       = "InvalidPipeline"
 	ReasonFunctionInvocation    = "FunctionInvocation"
 	ReasonBootstrapRequirements = "BootstrapRequirements"
@@ -134,7 +134,7 @@ func (a *attempt) recordResults(results []pipeline.Result) {
 }
 
 func (a *attempt) apply(ctx context.Context, desired *fnv1.Resource) error {
-	obj, err := render.OperationResource(desired)
+	obj, err := identity.OperationResource(desired)
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func (a *attempt) apply(ctx context.Context, desired *fnv1.Resource) error {
 		}
 		return err
 	}
-	render.AddAppliedResource(a.op, obj)
+	identity.AddAppliedResource(a.op, obj)
 	return nil
 }
 

@@ -22,12 +22,12 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // startRetryDelay is the time between checks for an XR controller that is not running yet.
@@ -167,8 +167,8 @@ func (c *Controller) readInput(ctx context.Context, policy *v1alpha1.RolloutPoli
 	if err := c.client.Get(ctx, client.ObjectKey{Name: name}, composition, client.UnsafeDisableDeepCopy); err != nil || composition.DeletionTimestamp != nil {
 		return in, nil, client.IgnoreNotFound(err)
 	}
-	hash, err := contenthash.Of(composition)
-	if newest := in.Revisions.Newest(); err == nil && newest != nil && newest.Labels[v1.LabelCompositionHash] == contenthash.Label(hash) {
+	hash, err := revision.Hash(composition)
+	if newest := in.Revisions.Newest(); err == nil && newest != nil && newest.Labels[v1.LabelCompositionHash] == revision.HashLabel(hash) {
 		grace, _ := v1.DeletionGracePeriod(newest.Annotations, c.config.GracePeriod) // The previews report an error.
 		in.Newest, in.GracePeriod = newest, min(grace, maxReleaseDelay)
 	}

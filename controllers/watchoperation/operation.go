@@ -18,7 +18,7 @@ import (
 
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 	"github.com/crosswatch-io/crosswatch/internal/xr/changefilter"
@@ -80,7 +80,7 @@ func (s *scope) handleDeletion(ctx context.Context, c change) error {
 // create creates the Operation for this version of the object, unless it exists.
 func (s *scope) create(ctx context.Context, obj *unstructured.Unstructured) error {
 	op := s.set.New()
-	render.AddWatchedObject(op, obj)
+	identity.AddWatchedObject(op, obj)
 	for collisions := 0; ; collisions++ {
 		op.Name = operationName(s.owner.Name, obj, collisions)
 		existing, err := s.set.Create(ctx, op)

@@ -28,8 +28,9 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
@@ -268,7 +269,7 @@ func TestComposePreservesExistingNames(t *testing.T) {
 	if diff := cmp.Diff([]string{"apply things/one"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
-	if len(out.Results) != 1 || out.Results[0].Reason != render.ReasonRenameIgnored {
+	if len(out.Results) != 1 || out.Results[0].Reason != identity.ReasonRenameIgnored {
 		t.Errorf("results %+v", out.Results)
 	}
 }
@@ -482,7 +483,7 @@ func TestComposeKeepsResourceOnKindChange(t *testing.T) {
 	if refs := f.app().ResourceRefs(); len(refs) != 2 || !d.Hold.Lists(f.Get(things, namespace, "one").GetUID()) {
 		t.Fatalf("got the references %v and the hold %v, want both objects referenced, and the old one held", refs, d.Hold)
 	}
-	contains(t, d.Instructions(), "prune --orphan")
+	contains(t, hold.Instructions(d.Decision), "prune --orphan")
 	f.writes()
 
 	f.restart()
@@ -721,7 +722,7 @@ func TestComposeOverridesNamespaces(t *testing.T) {
 	elsewhere["metadata"].(object)["namespace"] = "elsewhere"
 	f.desires("make", map[string]object{"a": elsewhere})
 	out := mustCompose(t, f)
-	if len(out.Results) != 1 || out.Results[0].Reason != render.ReasonNamespaceOverride {
+	if len(out.Results) != 1 || out.Results[0].Reason != identity.ReasonNamespaceOverride {
 		t.Errorf("results %+v", out.Results)
 	}
 	if f.Get(things, namespace, "a") == nil {

@@ -11,8 +11,8 @@
 //	report     writes the status and the events
 //
 // No stage calls another. They exchange the values of package model, and reach the cluster through package
-// cluster. The driver repeats observe, run and plan if the pipeline lacked one of the XR's objects, and to confirm a
-// plan before anything irreversible (confirm.go). See docs/development/architecture.md.
+// cluster. The driver repeats observe, run and plan if the pipeline lacked one of the XR's objects, and to verify a
+// plan before anything irreversible (verify.go). See docs/development/architecture.md.
 package composer
 
 import (
@@ -30,7 +30,6 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/observe"
@@ -74,7 +73,7 @@ type Request struct {
 	Memory *Memory
 
 	// Trigger describes the event that enqueued the XR, or is zero.
-	Trigger deletion.Trigger
+	Trigger model.Trigger
 	Refresh model.Refresh
 	// Responsive is the condition of the XR's circuit breaker.
 	Responsive commonv1.Condition
@@ -82,8 +81,8 @@ type Request struct {
 	// from the API server.
 	Unreadable, ReadErr error
 
-	// Trace has the values that the stages have returned.
-	Trace model.Trace
+	// Values has what the stages have returned.
+	Values model.Values
 	// Partial is true if the reconcile has read only some of the XR's dependencies, so that it must keep the others.
 	Partial bool
 
@@ -99,9 +98,9 @@ func (r *Request) begin(now time.Time) {
 // end keeps the time in which the XR is paused or its pipeline fails from counting as grace period. Conflicts and
 // busy functions are exempt, so that load cannot starve a deletion.
 func (r *Request) end(o report.Outcome) {
-	if !r.Trace.Plan.IsFinal() && (!o.IsAborted() || report.IsWaitingForRevision(o.Err)) {
+	if !r.Values.Plan.IsFinal() && (!o.IsAborted() || report.IsWaitingForRevision(o.Err)) {
 		r.Memory.Plan.Deletions.Interrupt()
-		r.Memory.Plan.Updates = deletion.Periods{}
+		r.Memory.Plan.Updates = model.GracePeriods{}
 	}
 }
 
@@ -112,7 +111,7 @@ func (r *Request) selectionInput() selection.Input {
 
 // newJob must follow the write of the selection, which is not a user's edit.
 func (r *Request) newJob() (job model.Job, err error) {
-	selected, memory := r.Trace.Selection, &r.Memory.Plan
+	selected, memory := r.Values.Selection, &r.Memory.Plan
 	if job = r.Client.XR.Job(); r.Client.XR.Written {
 		memory.Deletions.SetBaseline(job.XR)
 	}
@@ -129,23 +128,23 @@ func newHoldID() string {
 	return strings.ToLower(rand.Text()[:length])
 }
 
-// recordAndTrack reports the writes of the trace, and commits its dependencies to the tracker unless it has failed.
+// recordAndTrack reports the writes of the values, and commits its dependencies to the tracker unless it has failed.
 func (c *Composer) recordAndTrack(ctx context.Context, r *Request, failure error) error {
-	t := &r.Trace
-	c.Reporter.Changes(ctx, &r.Client.XR, t)
+	v := &r.Values
+	c.Reporter.Changes(ctx, &r.Client.XR, v)
 	if failure != nil {
 		r.Partial = true
 		return failure
 	}
-	r.Engine.Track(slices.Concat(t.Plan.Dependencies, t.Related()), t.Required())
+	r.Engine.Track(slices.Concat(v.Plan.Dependencies, v.Related()), v.Required())
 	return nil
 }
 
 func (c *Composer) reportInput(ctx context.Context, r *Request, failure error) report.Input {
-	data, hasRead := observe.ProtectedData(ctx, r.Client, &r.Trace)
+	data, hasRead := observe.ProtectedData(ctx, r.Client, &r.Values)
 	r.Partial = r.Partial || hasRead
 	return report.Input{
-		Trace: &r.Trace, Failure: failure, Unreadable: r.Unreadable != nil, Responsive: r.Responsive, ProtectedData: data, Now: c.Clock.Now(),
+		Values: &r.Values, Failure: failure, Unreadable: r.Unreadable != nil, Responsive: r.Responsive, ProtectedData: data, Now: c.Clock.Now(),
 	}
 }
 
@@ -159,7 +158,7 @@ func (c *Composer) pause(ctx context.Context, r *Request) report.Outcome {
 
 // report writes the status and the events of a reconcile that has ended with the failure, which may be nil.
 func (c *Composer) report(ctx context.Context, r *Request, failure error) report.Outcome {
-	if o, aborted := c.Reporter.Abort(&r.Client.XR, report.Input{Trace: &r.Trace, Failure: failure, Now: c.Clock.Now()}, &r.Memory.Report); aborted {
+	if o, aborted := c.Reporter.Abort(&r.Client.XR, report.Input{Values: &r.Values, Failure: failure, Now: c.Clock.Now()}, &r.Memory.Report); aborted {
 		return o
 	}
 	if failure != nil && !apierror.IsWatchStarting(failure) {

@@ -17,17 +17,17 @@ import (
 // its resource name alone, and deletes it as soon as the pipeline omits that name. TestDiffPredictsCrossplane
 // compares the result with Crossplane.
 func ComposeAsCrossplane(ctx context.Context, r *Request) (err error) {
-	t := &r.Trace
-	defer func() { err = t.Desired.Pipeline.Secrets.Error(err) }()
-	t.Job = r.Client.XR.Job()
-	t.Job.XRD, t.Job.Revision = t.Selection.XRD, t.Selection.Revision
-	if t.Observed, err = observe.Resources(ctx, r.Client, &t.Job, nil); err != nil {
+	v := &r.Values
+	defer func() { err = v.Desired.Pipeline.Secrets.Error(err) }()
+	v.Job = r.Client.XR.Job()
+	v.Job.XRD, v.Job.Revision = v.Selection.XRD, v.Selection.Revision
+	if v.Observed, err = observe.Resources(ctx, r.Client, &v.Job, nil); err != nil {
 		return err
 	}
-	if t.Desired, err = run.AsCrossplane(ctx, cluster.Functions{Client: r.Client, Job: &t.Job}, t.Job.Revision, t.Observed.State); err != nil {
+	if v.Desired, err = run.AsCrossplane(ctx, cluster.Functions{Client: r.Client, Job: &v.Job}, v.Job.Revision, v.Observed.State); err != nil {
 		return err
 	}
-	t.Plan = plan.AsCrossplane(t)
-	t.Results, err = execute.Plan(ctx, r.Client, nil, t)
+	v.Plan = plan.AsCrossplane(v)
+	v.Results, err = execute.Plan(ctx, r.Client, nil, v)
 	return err
 }

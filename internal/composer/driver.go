@@ -40,47 +40,47 @@ func (c *Composer) sync(ctx context.Context, r *Request) (err error) {
 	if err := cmp.Or(execute.Migrate(ctx, r.Client), r.Unreadable); err != nil { // It takes over Crossplane's fields.
 		return err
 	}
-	r.Trace.Selection, err = selection.Select(ctx, r.Client.Cache, r.selectionInput())
+	r.Values.Selection, err = selection.Select(ctx, r.Client.Cache, r.selectionInput())
 	if err = cmp.Or(recordPolicy(ctx, r), err); err != nil { // Even an unusable revision sets the deletion policy.
 		return keepTeardownLabels(ctx, r, err)
 	}
-	if err := execute.Selection(ctx, r.Client, r.Trace.Selection); err != nil {
+	if err := execute.Selection(ctx, r.Client, r.Values.Selection); err != nil {
 		return err
 	}
 	return c.recordAndTrack(ctx, r, c.Compose(ctx, r))
 }
 
-// Compose runs the stages from observe to execute, for a reconcile or a preview. The XR must have r.Trace.Selection.
+// Compose runs the stages from observe to execute, for a reconcile or a preview. The XR must have r.Values.Selection.
 // The error is redacted. For a deleting XR, it can be model.ErrOrphaned.
 func (c *Composer) Compose(ctx context.Context, r *Request) (err error) {
-	t := &r.Trace
-	if t.Job, err = r.newJob(); err != nil {
+	v := &r.Values
+	if v.Job, err = r.newJob(); err != nil {
 		return err
 	}
 	for range maxAttempts { // Anything irreversible takes at least two.
-		if err = c.attempt(ctx, r); !errors.Is(err, observe.ErrIncomplete) && !errors.Is(err, errUnconfirmed) {
+		if err = c.attempt(ctx, r); !errors.Is(err, observe.ErrIncomplete) && !errors.Is(err, errUnverified) {
 			break
 		}
 	}
 	if err == nil {
-		t.Results, err = execute.Plan(ctx, r.Client, c.Limiter, t)
+		v.Results, err = execute.Plan(ctx, r.Client, c.Limiter, v)
 	}
-	err = syncTeardownLabels(ctx, r.Client, t, err)
-	return t.Desired.Pipeline.Secrets.Error(err)
+	err = syncTeardownLabels(ctx, r.Client, v, err)
+	return v.Desired.Pipeline.Secrets.Error(err)
 }
 
 // attempt observes, runs the pipeline and plans. It writes nothing.
 func (c *Composer) attempt(ctx context.Context, r *Request) (err error) {
-	t, rediscovered := &r.Trace, r.Trace.Observed.Rediscovered
-	*t = model.Trace{Selection: t.Selection, Job: t.Job}
-	if t.Observed, err = observe.Resources(ctx, r.Client, &t.Job, rediscovered); err != nil {
+	v, rediscovered := &r.Values, r.Values.Observed.Rediscovered
+	*v = model.Values{Selection: v.Selection, Job: v.Job}
+	if v.Observed, err = observe.Resources(ctx, r.Client, &v.Job, rediscovered); err != nil {
 		return err
 	}
-	functions := cluster.Functions{Client: r.Client, Job: &t.Job}
-	if t.Observed.State, t.Desired, err = run.Pipeline(ctx, functions, t.Job.Revision, t.Observed.State); err != nil {
+	functions := cluster.Functions{Client: r.Client, Job: &v.Job}
+	if v.Observed.State, v.Desired, err = run.Pipeline(ctx, functions, v.Job.Revision, v.Observed.State); err != nil {
 		return err
 	}
-	if t.Observed, err = observe.Targets(ctx, r.Client, &t.Job, t.Observed, t.Desired); err != nil {
+	if v.Observed, err = observe.Targets(ctx, r.Client, &v.Job, v.Observed, v.Desired); err != nil {
 		return err
 	}
 	return c.plan(ctx, r)
@@ -88,16 +88,16 @@ func (c *Composer) attempt(ctx context.Context, r *Request) (err error) {
 
 // plan plans again until the plan has all that it asks for.
 func (c *Composer) plan(ctx context.Context, r *Request) (err error) {
-	t, now, holdID := &r.Trace, c.Clock.Now(), newHoldID()
-	for err == nil && !t.Plan.IsFinal() {
-		t.Plan, err = plan.Make(plan.Input{Trace: t, Memory: r.Memory.Plan, Now: now, HoldID: holdID})
-		r.Memory.Plan = t.Plan.Memory
+	v, now, holdID := &r.Values, c.Clock.Now(), newHoldID()
+	for err == nil && !v.Plan.IsFinal() {
+		v.Plan, err = plan.Make(plan.Input{Values: v, Memory: r.Memory.Plan, Now: now, HoldID: holdID})
+		r.Memory.Plan = v.Plan.Memory
 		switch {
-		case t.Plan.Needs != nil:
-			t.Surroundings, err = observe.Surroundings(ctx, r.Client, &t.Job, t.Plan.Needs)
+		case v.Plan.Needs != nil:
+			v.Surroundings, err = observe.Surroundings(ctx, r.Client, &v.Job, v.Plan.Needs)
 			now = c.Clock.Now()
-		case t.Plan.Irreversible != nil:
-			t.Confirmation, err = c.confirm(ctx, r)
+		case v.Plan.Irreversible != nil:
+			v.Verification, err = c.verify(ctx, r)
 		}
 	}
 	return err

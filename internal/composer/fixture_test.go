@@ -28,7 +28,6 @@ import (
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -317,7 +316,7 @@ func (f *fixture) protectThings() *fixture {
 	return f
 }
 
-// output is the part of a trace that the tests check.
+// output is the part of a values that the tests check.
 type output struct {
 	results
 
@@ -340,8 +339,8 @@ func (f *fixture) compose(t *testing.T) (output, error) {
 func (f *fixture) newRequest(x xr.XR) *Request {
 	settings := model.Settings{Scope: f.scope}
 	r := &Request{Client: cluster.NewClient(f.clients, settings, f, x.Unstructured, apps, 0), Engine: f, Memory: &Memory{}}
-	r.Memory.Plan.Deletions.Record(deletion.Decision{Hold: f.hold})
-	selected := &r.Trace.Selection
+	r.Memory.Plan.Deletions.Record(model.Decision{Hold: f.hold})
+	selected := &r.Values.Selection
 	selected.XRD, selected.Revision = &v1.CompositeResourceDefinition{}, &v1.CompositionRevision{}
 	selected.Revision.Annotations, selected.Revision.Spec.Pipeline = f.annotations, f.pipeline
 	return r
@@ -352,10 +351,10 @@ func (f *fixture) newRequest(x xr.XR) *Request {
 func (f *fixture) withDeletions(ctx context.Context, c *Composer, x xr.XR) xr.XR {
 	defer func(recorded []string) { f.recorded = recorded }(slices.Clone(f.recorded))
 	r := f.newRequest(x)
-	r.Trace.Job, _ = r.newJob()
+	r.Values.Job, _ = r.newJob()
 	_ = c.attempt(ctx, r)
 	var records xr.Records
-	if d := r.Trace.Plan.Deletions; d != nil {
+	if d := r.Values.Plan.Deletions; d != nil {
 		for _, v := range d.Verdicts {
 			if !v.IsHeld() {
 				records.Deletions = append(records.Deletions, xr.Deletion{ObjectID: v.Resources[0].ObjectID})
@@ -376,7 +375,7 @@ func (f *fixture) composeXR(ctx context.Context, x xr.XR) (output, error) {
 	f.calls = nil
 	c := &Composer{Limiter: f.limiter, Clock: clock.RealClock{}}
 	r := f.newRequest(f.withDeletions(ctx, c, x))
-	t, err := &r.Trace, c.Compose(ctx, r)
+	t, err := &r.Values, c.Compose(ctx, r)
 	if t.Plan.Deletions != nil {
 		f.hold = t.Plan.Deletions.Hold
 	}

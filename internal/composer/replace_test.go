@@ -95,14 +95,14 @@ func TestPruneDeletesGrantsFirstAndCredentialsLast(t *testing.T) {
 			o["metadata"].(object)["annotations"] = object{v1.AnnotationPrune: r.hold.ID}
 		})
 		for _, want := range [][]string{{"Grant"}, {"Database"}, {"Service"}, nil, {"Secret"}} {
-			if slices.Contains(want, "Secret") { // Both have been terminating, for longer than the head start.
+			if slices.Contains(want, "Secret") { // Both have been terminating, for longer than the delay between waves.
 				r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "grants"}, namespace, "x")
 				r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "databases"}, namespace, "x")
 			}
 			if deleted := slices.Sorted(slices.Values(r.publish())); !slices.Equal(deleted, want) {
 				t.Fatalf("deleted %q, want %q", deleted, want)
 			}
-			<-time.After(time.Minute) // The head start of the wave ends.
+			<-time.After(time.Minute) // The delay of the next wave ends.
 		}
 	})
 }

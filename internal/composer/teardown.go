@@ -32,8 +32,8 @@ func (c *Composer) tearDown(ctx context.Context, r *Request) report.Outcome {
 	x, ignoredBecause := &r.Client.XR, ""
 	if x.Latest.DeletionPolicy() != "" && r.Memory.finalizedVersion != x.Latest.GetResourceVersion() {
 		var err error
-		if ignoredBecause, err = c.followPolicy(ctx, r); err != nil || !r.Trace.Plan.EndsTeardown {
-			return c.report(ctx, r, report.ExplainTeardown(x, &r.Trace, err))
+		if ignoredBecause, err = c.followPolicy(ctx, r); err != nil || !r.Values.Plan.EndsTeardown {
+			return c.report(ctx, r, report.ExplainTeardown(x, &r.Values, err))
 		}
 	}
 	r.Engine.MarkTracked()
@@ -67,8 +67,8 @@ func (c *Composer) followPolicy(ctx context.Context, r *Request) (ignoredBecause
 // deleteAll implements the Foreground policy.
 func (c *Composer) deleteAll(ctx context.Context, r *Request) error {
 	// A revision can change the policy, but the teardown needs none.
-	r.Trace.Selection, _ = selection.Select(ctx, r.Client.Cache, r.selectionInput())
-	r.Trace.Selection.Unresolved = false
+	r.Values.Selection, _ = selection.Select(ctx, r.Client.Cache, r.selectionInput())
+	r.Values.Selection.Unresolved = false
 	if err := recordPolicy(ctx, r); err != nil {
 		return err
 	}
@@ -81,30 +81,30 @@ func (c *Composer) deleteAll(ctx context.Context, r *Request) error {
 // DeleteAll deletes the resources that a deleting XR controls, without running its pipeline. It can return
 // model.ErrOrphaned.
 func DeleteAll(ctx context.Context, r *Request) (err error) {
-	t := r.withoutPipeline()
-	if t.Observed, err = observe.Found(ctx, r.Client, &t.Job); err != nil {
+	v := r.withoutPipeline()
+	if v.Observed, err = observe.Found(ctx, r.Client, &v.Job); err != nil {
 		return err
 	}
-	t.Plan = plan.DeleteAll(&t.Job, &t.Observed)
-	t.Results, err = execute.Removals(ctx, r.Client, t)
-	return syncTeardownLabels(ctx, r.Client, t, err)
+	v.Plan = plan.DeleteAll(&v.Job, &v.Observed)
+	v.Results, err = execute.Removals(ctx, r.Client, v)
+	return syncTeardownLabels(ctx, r.Client, v, err)
 }
 
 // release removes the guards. It is the way out of every stuck teardown, so a failure does not hold
 // the XR. The webhook ignores a label that remains.
 func (c *Composer) release(ctx context.Context, r *Request) error {
-	t := r.withoutPipeline()
-	t.Job.Guarded = false
+	v := r.withoutPipeline()
+	v.Job.Guarded = false
 	var readErr, err error
-	if t.Observed, readErr = observe.Found(ctx, r.Client, &t.Job); errors.Is(readErr, model.ErrOrphaned) {
+	if v.Observed, readErr = observe.Found(ctx, r.Client, &v.Job); errors.Is(readErr, model.ErrOrphaned) {
 		readErr = nil
 	}
-	t.Plan = plan.Release(&t.Job, &t.Observed)
-	t.Results, err = execute.Removals(ctx, r.Client, t)
-	if err = errors.Join(readErr, err); t.Results.InUse {
-		t.Plan.EndsTeardown = false
+	v.Plan = plan.Release(&v.Job, &v.Observed)
+	v.Results, err = execute.Removals(ctx, r.Client, v)
+	if err = errors.Join(readErr, err); v.Results.InUse {
+		v.Plan.EndsTeardown = false
 	} else {
-		err = syncTeardownLabels(ctx, r.Client, t, err)
+		err = syncTeardownLabels(ctx, r.Client, v, err)
 	}
 	if err = c.recordAndTrack(ctx, r, err); err == nil || apierror.IsWatchStarting(err) {
 		return err
@@ -115,14 +115,14 @@ func (c *Composer) release(ctx context.Context, r *Request) error {
 
 // deletePaused keeps the finalizer until no resource of the XR is paused by a hold.
 func deletePaused(ctx context.Context, r *Request) error {
-	t := &model.Trace{Job: r.Client.XR.Job()}
-	if !t.Job.XR.HasFinalizer(v1.FinalizerComposite) || t.Job.XR.HasFinalizer(metav1.FinalizerOrphanDependents) {
+	v := &model.Values{Job: r.Client.XR.Job()}
+	if !v.Job.XR.HasFinalizer(v1.FinalizerComposite) || v.Job.XR.HasFinalizer(metav1.FinalizerOrphanDependents) {
 		return nil
 	}
 	r.Partial = true
-	paused, readErr := observe.Paused(ctx, r.Client, &t.Job)
-	t.Plan = plan.DeletePaused(&t.Job, paused)
-	_, err := execute.Removals(ctx, r.Client, t)
+	paused, readErr := observe.Paused(ctx, r.Client, &v.Job)
+	v.Plan = plan.DeletePaused(&v.Job, paused)
+	_, err := execute.Removals(ctx, r.Client, v)
 	return errors.Join(readErr, err)
 }
 
@@ -145,15 +145,15 @@ func (c *Composer) finalize(ctx context.Context, r *Request, ignoredBecause stri
 	return c.Reporter.Terminating(ctx, r.Client, c.reportInput(ctx, r, nil))
 }
 
-// withoutPipeline starts a new trace for the stages that need no revision.
-func (r *Request) withoutPipeline() *model.Trace {
-	r.Trace = model.Trace{Selection: r.Trace.Selection, Job: r.Client.XR.Job()}
-	return &r.Trace
+// withoutPipeline starts new values for the stages that need no revision.
+func (r *Request) withoutPipeline() *model.Values {
+	r.Values = model.Values{Selection: r.Values.Selection, Job: r.Client.XR.Job()}
+	return &r.Values
 }
 
 // recordPolicy stores the selected deletion policy if it has changed. A stale cache must not end a Pipeline teardown.
 func recordPolicy(ctx context.Context, r *Request) error {
-	policy, x := r.Trace.Selection.DeletionPolicy, r.Client.XR.Latest
+	policy, x := r.Values.Selection.DeletionPolicy, r.Client.XR.Latest
 	if policy == "" {
 		return nil
 	}
@@ -173,10 +173,10 @@ func keepTeardownLabels(ctx context.Context, r *Request, failure error) (err err
 	if r.Client.XR.DeletionPolicy() == "" || apierrors.IsConflict(failure) {
 		return failure
 	}
-	t := r.withoutPipeline()
-	t.Observed, err = observe.Found(ctx, r.Client, &t.Job)
+	v := r.withoutPipeline()
+	v.Observed, err = observe.Found(ctx, r.Client, &v.Job)
 	r.Partial = true
-	if err = syncTeardownLabels(ctx, r.Client, t, err); errors.Is(err, model.ErrOrphaned) {
+	if err = syncTeardownLabels(ctx, r.Client, v, err); errors.Is(err, model.ErrOrphaned) {
 		return err
 	}
 	if err != nil {
@@ -186,8 +186,8 @@ func keepTeardownLabels(ctx context.Context, r *Request, failure error) (err err
 }
 
 // syncTeardownLabels follows every observation, even one whose later stages have failed. It adds its errors to the failure.
-func syncTeardownLabels(ctx context.Context, c *cluster.Client, t *model.Trace, failure error) (err error) {
-	if t.Results, err = execute.TeardownLabels(ctx, c, t); err != nil {
+func syncTeardownLabels(ctx context.Context, c *cluster.Client, v *model.Values, failure error) (err error) {
+	if v.Results, err = execute.TeardownLabels(ctx, c, v); err != nil {
 		return errors.Join(failure, err)
 	}
 	return failure

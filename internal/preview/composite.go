@@ -24,11 +24,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // CompositeConfig holds what the stages of an XR's reconcile need in a preview.
@@ -91,7 +91,7 @@ func (b *Sandbox) newRequest() *composer.Request {
 
 // selectRevision selects the revision, and reports if it is not that of a proposed Composition.
 func (b *Sandbox) selectRevision(ctx context.Context, r *composer.Request) (err error) {
-	x, s := &r.Client.XR, &r.Trace.Selection
+	x, s := &r.Client.XR, &r.Values.Selection
 	last := x.As(cmp.Or(b.Stored, b.Object)).CompositionRevisionRef()
 	in := selection.Input{Settings: x.Job().Settings, XR: x.Latest, Last: last, Revision: b.walk.revisions[b.key]}
 	*s, err = selection.Select(ctx, r.Client.Cache, in)
@@ -131,7 +131,7 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 	if err := b.checkSelection(ctx, r); err != nil {
 		return err
 	}
-	if err := execute.Selection(ctx, r.Client, r.Trace.Selection); err != nil {
+	if err := execute.Selection(ctx, r.Client, r.Values.Selection); err != nil {
 		return err
 	}
 	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
@@ -139,7 +139,7 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 	if b.walk.predictsCrossplane() {
 		compose = b.composeAsCrossplane
 	}
-	t, err := &r.Trace, compose(ctx, r)
+	t, err := &r.Values, compose(ctx, r)
 	b.composed = t.Results.Complete
 	b.rules = t.Observed.Rules
 	b.gracePeriod, b.deletions, b.Warnings = t.Job.GracePeriod, t.Plan.Deletions, append(b.Warnings, report.Warnings(t)...)
@@ -163,7 +163,7 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 }
 
 // listProtected reports the resources that Crossplane would delete after an omission, and the operator would keep.
-func (b *Sandbox) listProtected(t *model.Trace) {
+func (b *Sandbox) listProtected(t *model.Values) {
 	x, composition := t.Job.XR, t.Selection.Composition
 	for _, r := range t.Results.Resources {
 		if r.Object != nil && !x.IsDeleting() &&

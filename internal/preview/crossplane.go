@@ -18,7 +18,7 @@ func (s *Service) predictsCrossplane() bool { return s.config.Composite.Mode == 
 
 func (b *Sandbox) composeAsCrossplane(ctx context.Context, r *composer.Request) error {
 	err := composer.ComposeAsCrossplane(ctx, r)
-	if t := &r.Trace; t.Results.Complete {
+	if t := &r.Values; t.Results.Complete {
 		for _, res := range t.Desired.Draft.Resources {
 			if !slices.Contains(t.Plan.Apply, res) {
 				b.recreated = append(b.recreated, res.Object)

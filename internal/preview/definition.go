@@ -241,7 +241,7 @@ func (b *Sandbox) checkUpdate(ctx context.Context, s *session) error {
 
 // checkSelection returns an error in a diff if the XR could not start to use the selected revision.
 func (b *Sandbox) checkSelection(ctx context.Context, r *composer.Request) error {
-	selected := r.Trace.Selection.Revision
+	selected := r.Values.Selection.Revision
 	if b.walk.baseline == nil || selected == nil {
 		return nil
 	}

@@ -11,21 +11,22 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // holds reports whether the XR would keep an undesired object.
 func (b *Sandbox) holds(uid types.UID) bool {
-	return b.deletions != nil && slices.ContainsFunc(b.deletions.Verdicts, func(v deletion.Verdict) bool { return v.IsHeld() && v.Resources[0].UID == uid })
+	return b.deletions != nil && slices.ContainsFunc(b.deletions.Verdicts, func(v model.Verdict) bool { return v.IsHeld() && v.Resources[0].UID == uid })
 }
 
-// twinFor describes an object that the XR would write.
-func (b *Sandbox) twinFor(c change) deletion.Twin {
+// sharerFor describes an object that the XR would write.
+func (b *Sandbox) sharerFor(c change) model.Sharer {
 	name := c.after.GetAnnotations()[v1.AnnotationCompositionResourceName]
 	class := b.rules.Classify(protect.Subject{Object: c.after, XR: b.Object, ResourceName: name, ForAddress: true})
-	return deletion.Twin{External: protect.ExternalAfter(c.before, c.after), Name: xr.IDOf(c.after).String(), Kept: class == protect.Protected}
+	return model.Sharer{External: protect.ExternalAfter(c.before, c.after), Name: xr.IDOf(c.after).String(), Kept: class == protect.Protected}
 }
 
 // addVerdicts adds the holds and effects to the deletions of a finished walk. It repeats each decision,
@@ -37,7 +38,7 @@ func (w *walk) addVerdicts() {
 	for i := range w.results {
 		r := &w.results[i]
 		if len(r.facts.Candidates) > 0 {
-			r.facts.Remaining.Add(w.twins...)
+			r.facts.Remaining.Add(w.sharers...)
 			r.decide(decided)
 		}
 		for j := range r.Changes {
@@ -57,7 +58,7 @@ func (w *walk) shareOmissions() {
 		w.results[i].facts.Now = now
 	}
 	for _, from := range w.results {
-		uid, starts := from.facts.Next.XR.UID, deletion.ProtectedStarts(from.facts)
+		uid, starts := from.facts.Next.XR.UID, hold.ProtectedStarts(from.facts)
 		for _, to := range w.results {
 			if delete(to.facts.Elsewhere, uid); to.facts.Window > 0 && to.facts.Elsewhere != nil && to.facts.Root == from.facts.Root {
 				to.facts.Elsewhere[uid] = starts
@@ -68,7 +69,7 @@ func (w *walk) shareOmissions() {
 
 // decide adds the XR's deletions to decided, unless an ancestor has decided on them.
 func (r *xrResult) decide(decided map[objectKey]ResourceChange) {
-	for i, v := range deletion.Decide(r.facts).Verdicts {
+	for i, v := range hold.Decide(r.facts).Verdicts {
 		var holds []string
 		for _, h := range v.Holds {
 			holds = append(holds, string(h.Kind))

@@ -26,7 +26,7 @@ func addPublicNames(secrets *redact.Redactor, objects ...*unstructured.Unstructu
 }
 
 // addPublicInputs adds the names in the XR's tree and the inputs of its pipeline, before and after the proposal.
-func (b *Sandbox) addPublicInputs(t *model.Trace) {
+func (b *Sandbox) addPublicInputs(t *model.Values) {
 	if b.tracker != nil {
 		return
 	}

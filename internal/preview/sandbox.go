@@ -18,7 +18,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
@@ -49,7 +48,7 @@ type Sandbox struct {
 	// Warnings are shown with the object's changes.
 	Warnings []string
 
-	// publicNames are not redacted in the Warnings; see model.Trace.PublicNames.
+	// publicNames are not redacted in the Warnings; see model.Values.PublicNames.
 	publicNames []string
 	// skipped explains why the object would not be reconciled as proposed, or is empty.
 	skipped string
@@ -179,7 +178,7 @@ func (*Sandbox) ValidateCaches(context.Context, bool) error { return nil }
 // collectGarbage records the objects that the garbage collector would delete with the XR or claim.
 func (b *Sandbox) collectGarbage(ctx context.Context) error {
 	scope := b.Definition.GetScope()
-	state := render.State{XR: xr.New(b.Stored, scope == v1.ScopeLegacyCluster), Scope: scope}
+	state := model.State{XR: xr.New(b.Stored, scope == v1.ScopeLegacyCluster), Scope: scope}
 	var firstErr error
 	for _, ref := range append(state.ResourceRefs(), b.otherReferences(state.XR)...) {
 		if ref.Name == "" {

@@ -16,7 +16,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
@@ -78,7 +78,7 @@ func (c *Comparison) Run(ctx context.Context, revision string) (e Effect) {
 			c.xrs = append(c.xrs, key)
 		}
 		e.add(&w.results[i], i == 0)
-		for _, v := range deletion.Decide(w.results[i].facts).Verdicts {
+		for _, v := range hold.Decide(w.results[i].facts).Verdicts {
 			e.Deleted = append(e.Deleted, rollout.DeletionsOf(v.Resources, v.NeedsConsent)...)
 		}
 		e.Deleted = append(e.Deleted, w.results[i].losingKeys...)

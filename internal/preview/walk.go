@@ -20,7 +20,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
@@ -35,7 +34,7 @@ type xrResult struct {
 	XRDiff
 	trial trialResult
 	// facts describes the resources that the XR would no longer desire.
-	facts deletion.Input
+	facts model.DeletionFacts
 	// losingKeys describes the changes with LostKeys to a rollout.
 	losingKeys []rollout.Deletion
 	// governed is Sandbox.governed.
@@ -63,8 +62,8 @@ type walk struct {
 	secrets  *redact.Redactor
 	visited  sets.Set[objectKey]
 	results  []xrResult
-	// twins has the managed resources that the tree would write.
-	twins []deletion.Twin
+	// sharers has the managed resources that the tree would write.
+	sharers []model.Sharer
 	// revisions holds the revisions that XRs must use.
 	revisions map[objectKey]string
 	// barrier is nil unless the walk is part of a Trial.
@@ -243,7 +242,7 @@ func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed [
 			w.visited.Delete(key) // It may replace a deleted XR.
 		}
 		if c.after != nil && box.Object != nil {
-			w.twins = append(w.twins, box.twinFor(c))
+			w.sharers = append(w.sharers, box.sharerFor(c))
 		}
 		if key != box.key {
 			w.overlay[key], changed = c, append(changed, key)

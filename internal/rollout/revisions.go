@@ -10,7 +10,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // Revisions holds all revisions of one Composition, in any order.

@@ -13,7 +13,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // maxUnproven limits the entries of status.revisions that no XR uses or selects.

@@ -26,7 +26,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -170,7 +171,7 @@ func (r *retirement) pause(ctx context.Context) (waitsFor string, _ error) {
 		case !stopped.Has(n.parent):
 			continue
 		case !n.isMarked() && !n.IsDeleting(): // The mark would resume a deleted root.
-			if err := r.patch(ctx, "pause", n, render.PausePatch(true)); err != nil {
+			if err := r.patch(ctx, "pause", n, identity.PausePatch(true)); err != nil {
 				return "", err
 			}
 		case n.hasStopped():
@@ -249,9 +250,9 @@ func (r *retirement) keep(ctx context.Context, n *node) error {
 	case !n.isAtRisk() && (n.role == roleOther || n.isMarked()):
 		return nil
 	case n.role == roleOther:
-		return r.patch(ctx, "detach", n, render.DetachPatch(&render.Observation{Name: n.GetAnnotations()[v1.AnnotationCompositionResourceName], Object: n.Unstructured}))
+		return r.patch(ctx, "detach", n, identity.DetachPatch(&model.Observation{Name: n.GetAnnotations()[v1.AnnotationCompositionResourceName], Object: n.Unstructured}))
 	}
-	body, err := render.OrphanPatch(n.Unstructured)
+	body, err := identity.OrphanPatch(n.Unstructured)
 	if err == nil {
 		err = r.patch(ctx, "orphan", n, body)
 	}
@@ -291,7 +292,7 @@ func needsConfirmation(err error) bool {
 func (r *retirement) deleteRoot(ctx context.Context) (string, error) {
 	root := r.tree[0]
 	if root.IsDeleting() {
-		return "", r.patch(ctx, "resume", root, render.PausePatch(true))
+		return "", r.patch(ctx, "resume", root, identity.PausePatch(true))
 	}
 	confirms := !protect.IsConfirmed(root)
 	if confirms {

@@ -20,7 +20,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -97,7 +97,7 @@ func (t tree) covers(data xr.ProtectedData) bool {
 func (r *retirement) newNode(obj *unstructured.Unstructured, parent *node) *node {
 	n, kind := &node{XR: xr.New(obj, false), parent: parent}, obj.GroupVersionKind().GroupKind()
 	switch _, canOrphan := protect.OrphanSpec(obj); {
-	case parent != nil && !render.Owns(parent.Unstructured, obj):
+	case parent != nil && !model.Owns(parent.Unstructured, obj):
 	case r.composites.Has(kind):
 		n.role = roleComposite
 	case protectionv1beta1.IsUsage(kind):
@@ -124,7 +124,7 @@ func (r *retirement) readTree(ctx context.Context, root xr.ObjectID) (tree, erro
 			return nil, err
 		}
 		for _, child := range children {
-			if child != nil && !seen.Has(child.GetUID()) && (render.Owns(t[i].Unstructured, child) || len(child.GetOwnerReferences()) == 0) {
+			if child != nil && !seen.Has(child.GetUID()) && (model.Owns(t[i].Unstructured, child) || len(child.GetOwnerReferences()) == 0) {
 				seen.Insert(child.GetUID())
 				t = append(t, r.newNode(child, t[i]))
 			}
@@ -135,7 +135,7 @@ func (r *retirement) readTree(ctx context.Context, root xr.ObjectID) (tree, erro
 
 func childrenOf(n *node) (ids []xr.ObjectID) {
 	if n.role == roleComposite {
-		for _, ref := range render.StoredRefs(n.Unstructured) {
+		for _, ref := range model.StoredRefs(n.Unstructured) {
 			ids = append(ids, xr.ObjectID{APIVersion: ref.GVK.GroupVersion().String(), Kind: ref.GVK.Kind, Namespace: ref.Namespace, Name: ref.Name})
 		}
 	}

@@ -19,7 +19,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // Policies is the resource of RolloutPolicies.
@@ -127,8 +127,8 @@ func (c *Client) hasObservedComposition(ctx context.Context, p *v1alpha1.Rollout
 	if err != nil && !apierrors.IsNotFound(err) {
 		return false, err
 	}
-	hash, err := contenthash.Of(composition)
-	return err == nil && labels[v1.LabelCompositionHash] == contenthash.Label(hash), err
+	hash, err := revision.Hash(composition)
+	return err == nil && labels[v1.LabelCompositionHash] == revision.HashLabel(hash), err
 }
 
 // newestRevision returns the name of the newest revision that the policy has observed, or "".

@@ -16,7 +16,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
@@ -39,13 +38,13 @@ type Client struct {
 
 	manager string
 	// informers has the reader of each desired resource whose kind is watched.
-	informers map[render.Identity]Objects
+	informers map[model.Identity]Objects
 }
 
 // NewClient returns the Client for a reconcile of the stored XR. epoch identifies the informer that the XR
 // came from; see apply.Request.Epoch.
 func NewClient(clients Clients, settings model.Settings, host Host, stored *unstructured.Unstructured, resource schema.GroupVersionResource, epoch uint64) *Client {
-	c := &Client{Clients: clients, Host: host, informers: map[render.Identity]Objects{}}
+	c := &Client{Clients: clients, Host: host, informers: map[model.Identity]Objects{}}
 	c.XR = XR{Resource: resource, settings: settings, epoch: epoch, host: host, applier: clients.Applier}
 	c.XR.API = c.For(stored.GetNamespace(), resource)
 	c.XR.Before, c.XR.Latest = c.XR.As(stored), c.XR.As(stored)
@@ -55,7 +54,7 @@ func NewClient(clients Clients, settings model.Settings, host Host, stored *unst
 
 // Informer returns the reader of a desired resource for which Functions.Watch has succeeded.
 func (c *Client) Informer(ref dependency.Reference) Objects {
-	return c.informers[render.IdentityOf(ref)]
+	return c.informers[model.IdentityOf(ref)]
 }
 
 // For returns the client of a resource. The namespace is empty if it is cluster-scoped.
@@ -84,7 +83,7 @@ func (c *Client) Request(object *unstructured.Unstructured, resource schema.Grou
 }
 
 // Existing adds what this process has applied to the evidence of an object's owner.
-func (c *Client) Existing(state *render.State, ref dependency.Reference, resource schema.GroupVersionResource, object *unstructured.Unstructured) guard.Existing {
+func (c *Client) Existing(state *model.State, ref dependency.Reference, resource schema.GroupVersionResource, object *unstructured.Unstructured) guard.Existing {
 	applied := !state.Controls(object) && c.Applier.HasApplied(c.Request(object, resource))
 	return guard.Existing{State: state, Ref: ref, Object: object, Applied: applied}
 }

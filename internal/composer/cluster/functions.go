@@ -12,7 +12,6 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -55,11 +54,11 @@ func (f Functions) Watch(ctx context.Context, ref dependency.Reference) (namespa
 		}
 		return false, err
 	}
-	f.Client.informers[render.IdentityOf(ref)] = objects
+	f.Client.informers[model.IdentityOf(ref)] = objects
 	return objects.Namespaced(), nil
 }
 
 func (f Functions) hasWrongScope(ctx context.Context, ref dependency.Reference) (namespaced, wrong bool) {
 	namespaced, known := f.Client.Host.Scope(ctx, ref.GVK)
-	return namespaced, known && (&render.State{Scope: f.Job.Scope}).CheckScope(ref, namespaced) != nil
+	return namespaced, known && (&model.State{Scope: f.Job.Scope}).CheckScope(ref, namespaced) != nil
 }

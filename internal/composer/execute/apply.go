@@ -22,7 +22,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/history"
@@ -46,7 +45,7 @@ const (
 func (e *executor) stageOf(t *task) int {
 	if t.observed != nil {
 		update := guard.Update{Live: t.observed.Object, Desired: t.resource.Object}
-		if len(update.AddressChanges(e.trace.Observed.ConfigDefaults)) > 0 {
+		if len(update.AddressChanges(e.values.Observed.ConfigDefaults)) > 0 {
 			return stageAddresses
 		}
 	}
@@ -64,9 +63,9 @@ func (e *executor) stageOf(t *task) int {
 
 // A task is the apply of one resource. Only send may run on another goroutine.
 type task struct {
-	resource *render.Resource
+	resource *model.Resource
 	// observed is the object as the pipeline received it, or nil.
-	observed *render.Observation
+	observed *model.Observation
 	objects  cluster.Objects
 	request  apply.Request
 
@@ -78,7 +77,7 @@ type task struct {
 	writes  history.Buffer
 
 	// deferred is true if a guard kept the request from being sent. waiting is true if that was a destructive
-	// update that may still be confirmed, and unplanned if the plan had not seen it.
+	// update that may still be verified, and unplanned if the plan had not seen it.
 	deferred, waiting, unplanned bool
 	keptName                     bool // the pipeline has stopped setting an external name that stays
 	refusal                      error
@@ -87,11 +86,11 @@ type task struct {
 // apply applies every planned resource. It continues after an error, so that a consequent failure
 // cannot hide the root cause. Results are reported in plan order, whichever request ends first.
 func (e *executor) apply(ctx context.Context) error {
-	resources, observed := e.trace.Plan.Apply, e.trace.Observed.ByIdentity()
-	tasks := make(map[*render.Resource]*task, len(resources))
+	resources, observed := e.values.Plan.Apply, e.values.Observed.ByIdentity()
+	tasks := make(map[*model.Resource]*task, len(resources))
 	var stages [stageCount][]*task
 	for _, res := range resources {
-		t := &task{resource: res, observed: observed[render.IdentityOf(res.Ref)], err: cmp.Or(res.Err, res.Conflict)}
+		t := &task{resource: res, observed: observed[model.IdentityOf(res.Ref)], err: cmp.Or(res.Err, res.Conflict)}
 		if tasks[res] = t; t.err == nil && res.SameAs == nil {
 			stage := e.stageOf(t)
 			stages[stage] = append(stages[stage], t)
@@ -115,7 +114,7 @@ func (e *executor) apply(ctx context.Context) error {
 		// Crossplane, the pipeline also decides for an invalid resource.
 		stored := t.stored
 		if stored == nil {
-			stored = e.trace.Observed.ObservedAt(res.Ref)
+			stored = e.values.Observed.ObservedAt(res.Ref)
 		}
 		e.results.Resources = append(e.results.Resources, model.Applied{
 			Name: res.Name, Ref: res.Ref, Ready: res.Ready && (t.err == nil || t.invalid || stored != nil), Object: stored, Err: t.err, Waiting: t.waiting,
@@ -129,10 +128,10 @@ func (e *executor) apply(ctx context.Context) error {
 func (e *executor) prepare(ctx context.Context, t *task, objects cluster.Objects) {
 	res := t.resource
 	req := e.client.Request(res.Object, objects.Resource())
-	req.Epoch, req.Always, req.OptimisticLock = objects.Epoch(), e.trace.Job.AlwaysApply, true
+	req.Epoch, req.Always, req.OptimisticLock = objects.Epoch(), e.values.Job.AlwaysApply, true
 	req.Live, t.err = objects.Get(ctx, res.Ref.Namespace, res.Ref.Name)
 	if e.client.Applier.IsStale(req) {
-		req.Live = e.trace.Observed.ObservedAt(res.Ref)
+		req.Live = e.values.Observed.ObservedAt(res.Ref)
 	}
 	t.objects, t.request = objects, req
 }
@@ -157,18 +156,18 @@ func (e *executor) send(ctx context.Context, t *task) {
 func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 	ref, req := t.resource.Ref, t.request
 	existing := req.Live
-	if existing == nil && e.trace.Job.ForbidAdoption { // The object may not be cached yet.
+	if existing == nil && e.values.Job.ForbidAdoption { // The object may not be cached yet.
 		if existing, err = e.client.Live(ctx, ref, req.Resource); err != nil {
 			return err
 		}
 	}
 	adopting := false
 	if existing != nil {
-		check := e.client.Existing(&e.trace.Observed.State, ref, req.Resource, existing)
+		check := e.client.Existing(&e.values.Observed.State, ref, req.Resource, existing)
 		if check.MustNotApply() {
 			return nil
 		}
-		if adopting, err = check.CheckOwner(e.trace.Job.ForbidAdoption); err != nil {
+		if adopting, err = check.CheckOwner(e.values.Job.ForbidAdoption); err != nil {
 			return err
 		}
 	}
@@ -188,8 +187,8 @@ func (e *executor) takeOver(ctx context.Context, ref dependency.Reference, req a
 	if req.Live, err = e.client.Applier.MigrateManagedFields(ctx, req); err != nil {
 		return nil, fmt.Errorf("cannot take over the fields of %s: %w", ref, err)
 	}
-	if existing = cmp.Or(req.Live, existing); existing != nil && !e.trace.Observed.Controls(existing) {
-		if err := e.confirmXR(ctx); err != nil {
+	if existing = cmp.Or(req.Live, existing); existing != nil && !e.values.Observed.Controls(existing) {
+		if err := e.verifyXR(ctx); err != nil {
 			return nil, fmt.Errorf("cannot adopt %s: %w", ref, err)
 		}
 	}
@@ -207,7 +206,7 @@ func (e *executor) forgetDeletionAttempt(ctx context.Context, ref dependency.Ref
 		return nil, nil
 	}
 	policy := deletionAttemptOf(req.Live)
-	isOutdated := policy == metav1.DeletePropagationForeground || policy != "" && !e.trace.Observed.Controls(req.Live)
+	isOutdated := policy == metav1.DeletePropagationForeground || policy != "" && !e.values.Observed.Controls(req.Live)
 	if !isOutdated || deletionAttemptOf(req.Object) != "" { // the apply would restore it
 		return req.Live, nil
 	}
@@ -230,7 +229,7 @@ func deletionAttemptOf(obj *unstructured.Unstructured) metav1.DeletionPropagatio
 // applyChecked sends a request that has passed all checks.
 func (e *executor) applyChecked(ctx context.Context, t *task, req apply.Request) (err error) {
 	// After the cache was read, a claim can create or bind an XR, and a managed resource can appear.
-	req.CreateOnly = e.isClaimable(ctx, req) || !e.trace.Job.IsPreview() && protect.IsManaged(req.Object)
+	req.CreateOnly = e.isClaimable(ctx, req) || !e.values.Job.IsPreview() && protect.IsManaged(req.Object)
 	req.Object = xr.WithoutEmptyReferences(req.Object, req.Live, req.FieldManager)
 	if req.Live == nil {
 		// A response never creates an object twice. Even an apply that fails may create it.
@@ -245,7 +244,7 @@ func (e *executor) applyChecked(ctx context.Context, t *task, req apply.Request)
 
 // isClaimable reports whether the request creates or adopts an XR that a claim could bind.
 func (e *executor) isClaimable(ctx context.Context, req apply.Request) bool {
-	if req.Object.GetNamespace() != "" || req.Live != nil && e.trace.Observed.Controls(req.Live) {
+	if req.Object.GetNamespace() != "" || req.Live != nil && e.values.Observed.Controls(req.Live) {
 		return false
 	}
 	xrd := &v1.CompositeResourceDefinition{}
@@ -273,7 +272,7 @@ func (e *executor) record(t *task) {
 
 // publish writes the connection Secret. Errors are handled like those of a composed resource.
 func (e *executor) publish(ctx context.Context) error {
-	secret := e.trace.Plan.Secret
+	secret := e.values.Plan.Secret
 	if secret == nil {
 		return nil
 	}
@@ -282,7 +281,7 @@ func (e *executor) publish(ctx context.Context) error {
 		err = e.applySecret(ctx, secret)
 	}
 	if apierror.IsWatchStarting(err) || ctx.Err() != nil {
-		return fmt.Errorf("connection Secret %q: %w", e.trace.Job.XR.ConnectionSecretRef(), errors.Join(err, ctx.Err()))
+		return fmt.Errorf("connection Secret %q: %w", e.values.Job.XR.ConnectionSecretRef(), errors.Join(err, ctx.Err()))
 	}
 	if err != nil {
 		e.errs = append(e.errs, fmt.Errorf("cannot publish connection details: %w", err))
@@ -290,7 +289,7 @@ func (e *executor) publish(ctx context.Context) error {
 	return nil
 }
 
-func (e *executor) applySecret(ctx context.Context, secret *render.Resource) error {
+func (e *executor) applySecret(ctx context.Context, secret *model.Resource) error {
 	ref := secret.Ref
 	secrets, err := e.client.Host.Depend(ctx, ref)
 	if err != nil {
@@ -298,7 +297,7 @@ func (e *executor) applySecret(ctx context.Context, secret *render.Resource) err
 	}
 	cached, err := secrets.Get(ctx, ref.Namespace, ref.Name)
 	if cached != nil {
-		existing := e.client.Existing(&e.trace.Observed.State, ref, secrets.Resource(), cached)
+		existing := e.client.Existing(&e.values.Observed.State, ref, secrets.Resource(), cached)
 		if err = existing.CheckSecretProof(); !existing.MayPublishTo() {
 			err = fmt.Errorf("%s already exists and does not belong to this XR: name another Secret in spec.writeConnectionSecretToRef", ref)
 		}

@@ -16,7 +16,6 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -26,13 +25,13 @@ import (
 type executor struct {
 	client  *cluster.Client
 	limiter *Limiter
-	trace   *model.Trace
+	values  *model.Values
 
 	results model.Results
 	// errs has the errors of all writes but the applies.
 	errs []error
 	// deferred has the objects that a guard kept from being applied.
-	deferred []render.Identity
+	deferred []model.Identity
 	// xrDeleted is set by a concurrent apply that finds the XR deleted. No further apply is sent,
 	// because it could restore an owner reference that the garbage collector has removed.
 	xrDeleted atomic.Bool
@@ -42,8 +41,8 @@ type executor struct {
 
 // Plan executes the plan of a pipeline. It returns adopt.ErrOwnerDeleted if it finds that the XR was deleted.
 // Errors of individual resources are joined, in a stable order. The limiter may be nil.
-func Plan(ctx context.Context, c *cluster.Client, limiter *Limiter, t *model.Trace) (model.Results, error) {
-	e := &executor{client: c, limiter: limiter, trace: t}
+func Plan(ctx context.Context, c *cluster.Client, limiter *Limiter, v *model.Values) (model.Results, error) {
+	e := &executor{client: c, limiter: limiter, values: v}
 	for _, write := range []func(context.Context) error{e.remove, e.writeReferences, e.apply, e.resume, e.publish} {
 		if err := write(ctx); err != nil {
 			return e.results, err
@@ -59,32 +58,32 @@ func Plan(ctx context.Context, c *cluster.Client, limiter *Limiter, t *model.Tra
 			errs = append(errs, fmt.Errorf("resource %q: %w", res.Name, res.Err))
 		}
 	}
-	if err := errors.Join(append(errs, e.errs...)...); err != nil || !t.Plan.EndsReselection {
+	if err := errors.Join(append(errs, e.errs...)...); err != nil || !v.Plan.EndsReselection {
 		return e.results, err
 	}
 	return e.results, endReselection(ctx, c)
 }
 
 // Removals executes a plan that has nothing but removals.
-func Removals(ctx context.Context, c *cluster.Client, t *model.Trace) (model.Results, error) {
-	e := &executor{client: c, trace: t}
+func Removals(ctx context.Context, c *cluster.Client, v *model.Values) (model.Results, error) {
+	e := &executor{client: c, values: v}
 	err := e.remove(ctx)
 	return e.results, errors.Join(append(e.errs, err)...)
 }
 
 // TeardownLabels corrects the teardown guards that no apply has corrected: those of undesired and orphaned objects, and
-// all of them if the pipeline failed. It returns the trace's results with its own writes.
-func TeardownLabels(ctx context.Context, c *cluster.Client, t *model.Trace) (_ model.Results, failure error) {
-	e := &executor{client: c, trace: t, results: t.Results}
-	for _, o := range t.Observed.Found {
+// all of them if the pipeline failed. It returns v.Results with its own writes.
+func TeardownLabels(ctx context.Context, c *cluster.Client, v *model.Values) (_ model.Results, failure error) {
+	e := &executor{client: c, values: v, results: v.Results}
+	for _, o := range v.Observed.Found {
 		object := e.afterApply(o).Object
-		want := t.Job.Guarded && t.Observed.Controls(object)
-		if want == xr.IsGuardedBy(object, t.Job.XR) || object.GetDeletionTimestamp() != nil || t.Results.HasDeleted(o) {
+		want := v.Job.Guarded && v.Observed.Controls(object)
+		if want == xr.IsGuardedBy(object, v.Job.XR) || object.GetDeletionTimestamp() != nil || v.Results.HasDeleted(o) {
 			continue
 		}
 		labels := map[string]any{xr.LabelTeardownGuard: nil}
 		if want {
-			labels[xr.LabelTeardownGuard] = t.Job.XR.GetUID()
+			labels[xr.LabelTeardownGuard] = v.Job.XR.GetUID()
 		}
 		if _, err := e.patch(ctx, model.Write{Object: o, Patch: model.MetadataPatch("labels", labels)}, false); err != nil {
 			failure = errors.Join(failure, fmt.Errorf("resource %q: cannot update the label %s of %s: %w", o.Name, xr.LabelTeardownGuard, o.Ref, err))
@@ -96,9 +95,9 @@ func TeardownLabels(ctx context.Context, c *cluster.Client, t *model.Trace) (_ m
 }
 
 // afterApply returns the latest version of the object that this reconcile has received.
-func (e *executor) afterApply(o *render.Observation) *render.Observation {
+func (e *executor) afterApply(o *model.Observation) *model.Observation {
 	for _, res := range e.results.Resources {
-		if res.Object != nil && render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) {
+		if res.Object != nil && model.IdentityOf(res.Ref) == model.IdentityOf(o.Ref) {
 			applied := *o
 			applied.Object = res.Object
 			return &applied
@@ -107,9 +106,9 @@ func (e *executor) afterApply(o *render.Observation) *render.Observation {
 	return o
 }
 
-// confirmXR returns adopt.ErrOwnerDeleted if the cache has yet to see the XR's deletion. It may be called concurrently.
-func (e *executor) confirmXR(ctx context.Context) error {
-	x := e.trace.Job.XR
+// verifyXR returns adopt.ErrOwnerDeleted if the cache has yet to see the XR's deletion. It may be called concurrently.
+func (e *executor) verifyXR(ctx context.Context) error {
+	x := e.values.Job.XR
 	err := adopt.ConfirmOwnerFunc(x, func() (metav1.Object, error) { return e.client.XR.API.Get(ctx, x.GetName(), metav1.GetOptions{}) })
 	if errors.Is(err, adopt.ErrOwnerDeleted) {
 		e.xrDeleted.Store(true)

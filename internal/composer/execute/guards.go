@@ -16,7 +16,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -28,14 +27,14 @@ func updateOf(req apply.Request) guard.Update {
 // guardUpdate applies the plan's guards to the version on which the apply is conditional. It returns the request
 // to send, unless it defers the task. It may be called concurrently.
 func (e *executor) guardUpdate(ctx context.Context, t *task, req apply.Request) (_ apply.Request, err error) {
-	if req.Live == nil || e.trace.Job.Mode == model.Crossplane {
+	if req.Live == nil || e.values.Job.Mode == model.Crossplane {
 		return req, nil
 	}
 	if req, err = e.guardAddress(ctx, t, req); err != nil || t.deferred || !updateOf(req).IsDestructive() {
 		return req, err
 	}
-	verdict, planned := e.trace.Plan.Guards.Updates[req.Live.GetUID()]
-	if verdict == nil && (planned || e.trace.Job.IsPreview()) {
+	verdict, planned := e.values.Plan.Guards.Updates[req.Live.GetUID()]
+	if verdict == nil && (planned || e.values.Job.IsPreview()) {
 		return req, nil
 	}
 	if t.deferred, t.unplanned, t.waiting = true, !planned, !planned || errors.Is(verdict, model.ErrWaiting); t.waiting {
@@ -48,13 +47,13 @@ func (e *executor) guardUpdate(ctx context.Context, t *task, req apply.Request) 
 // guardAddress repeats the plan's check, because the object may have changed since.
 func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request) (apply.Request, error) {
 	req.Object = withoutEmptyExternalName(req)
-	verdict := updateOf(req).CheckAddress(e.trace.Observed.ConfigDefaults)
+	verdict := updateOf(req).CheckAddress(e.values.Observed.ConfigDefaults)
 	dropsName := updateOf(req).DropsName()
 	if verdict.IsZero() && !dropsName {
 		return req, nil
 	}
 	node := model.Overwrite{Resource: t.resource, Live: req.Live, Observed: t.observed}.Node()
-	class := guard.AddressClassOf(&e.trace.Job, e.trace.Observed.Rules, node)
+	class := guard.AddressClassOf(&e.values.Job, e.values.Observed.Rules, node)
 	if class == protect.Protected {
 		if len(verdict.Refused) > 0 {
 			e.refuse(t, verdict.Refused)
@@ -64,7 +63,7 @@ func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request)
 			req.Object = without(req.Object, c.AddressPart)
 		}
 	}
-	if dropsName && (class == protect.Protected || class == protect.Unprotected && e.trace.Plan.Guards.KeepsNames) {
+	if dropsName && (class == protect.Protected || class == protect.Unprotected && e.values.Plan.Guards.KeepsNames) {
 		return e.keepExternalName(ctx, t, req)
 	}
 	return req, nil
@@ -75,8 +74,8 @@ func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request)
 func (e *executor) refuse(t *task, changes []guard.Change) {
 	t.deferred = true
 	isNew := func(c guard.Change) bool { return t.observed == nil || c.To != c.In(t.observed.Object) }
-	if !e.trace.Job.XR.IsDeleting() && slices.ContainsFunc(changes, isNew) {
-		t.refusal = guard.Refusal(e.trace, t.resource, changes)
+	if !e.values.Job.XR.IsDeleting() && slices.ContainsFunc(changes, isNew) {
+		t.refusal = guard.Refusal(e.values, t.resource, changes)
 		e.refused.Store(true)
 	}
 }
@@ -101,7 +100,7 @@ func without(obj *unstructured.Unstructured, part *protect.AddressPart) *unstruc
 func (e *executor) keepExternalName(ctx context.Context, t *task, req apply.Request) (_ apply.Request, err error) {
 	name := guard.ExternalNameOf(req.Live)
 	t.keptName = true
-	if e.trace.Job.IsPreview() { // A dry run would not see the second owner.
+	if e.values.Job.IsPreview() { // A dry run would not see the second owner.
 		req.Object = req.Object.DeepCopy()
 		return req, unstructured.SetNestedField(req.Object.Object, name, protect.ExternalName.Path...)
 	}
@@ -118,19 +117,19 @@ func (e *executor) keepExternalName(ctx context.Context, t *task, req apply.Requ
 func (e *executor) recordGuards(t *task) {
 	res, before, out := t.resource, t.request.Live, &e.results
 	if out.Postponed = out.Postponed || t.unplanned; t.deferred {
-		e.deferred = append(e.deferred, render.IdentityOf(res.Ref))
+		e.deferred = append(e.deferred, model.IdentityOf(res.Ref))
 	}
 	// A dry run keeps the resource version, so its outcome is always Unchanged.
-	if before == nil || t.stored == nil || t.outcome == apply.Unchanged && !e.trace.Job.IsPreview() {
+	if before == nil || t.stored == nil || t.outcome == apply.Unchanged && !e.values.Job.IsPreview() {
 		return
 	}
 	// Providers default the external name to the object's name.
 	if old, now := guard.ExternalNameOf(before), cmp.Or(guard.ExternalNameOf(t.stored), t.stored.GetName()); old != "" && old != now && protect.IsManaged(before) {
-		out.Abandoned = append(out.Abandoned, e.trace.Desired.Pipeline.Secrets.Text(fmt.Sprintf(
+		out.Abandoned = append(out.Abandoned, e.values.Desired.Pipeline.Secrets.Text(fmt.Sprintf(
 			"resource %q: the external name of %s changes from %q to %q, which abandons the external resource and its data: revert the change to go on using them",
 			res.Name, res.Ref, old, now)))
 	}
-	if e.trace.Job.IsPreview() {
+	if e.values.Job.IsPreview() {
 		out.Notes = append(out.Notes, notesOf(t)...)
 	}
 }

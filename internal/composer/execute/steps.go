@@ -22,8 +22,8 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
@@ -34,21 +34,21 @@ import (
 func (e *executor) remove(ctx context.Context) error {
 	var (
 		wave       int
-		headStart  bool // an earlier deletion has a head start
+		delaysNext bool // an earlier deletion delays the next wave
 		unprepared bool // a Secret of the confirmed hold is not detached yet
 	)
-	for _, step := range e.trace.Plan.Removals {
+	for _, step := range e.values.Plan.Removals {
 		if step.InPrune && unprepared {
 			continue
 		}
-		if step.Wave > wave && headStart {
+		if step.Wave > wave && delaysNext {
 			e.results.Postponed = true
 			break
 		}
 		if done := e.run(ctx, step); !done && slices.ContainsFunc(step.Writes, func(w model.Write) bool { return w.Op == model.DetachSecret }) {
 			unprepared, e.results.Postponed = true, true
 		}
-		wave, headStart = step.Wave, headStart || step.HeadStart && (step.Object.IsTerminating() || e.results.HasDeleted(step.Object))
+		wave, delaysNext = step.Wave, delaysNext || step.DelaysNextWave && (step.Object.IsTerminating() || e.results.HasDeleted(step.Object))
 	}
 	return nil
 }
@@ -56,8 +56,8 @@ func (e *executor) remove(ctx context.Context) error {
 // resume executes the resumes on the versions that the applies returned. An object stays paused while its apply
 // is deferred.
 func (e *executor) resume(ctx context.Context) error {
-	for _, step := range e.trace.Plan.Resumes {
-		if !step.Object.IsTerminating() && slices.Contains(e.deferred, render.IdentityOf(step.Object.Ref)) {
+	for _, step := range e.values.Plan.Resumes {
+		if !step.Object.IsTerminating() && slices.Contains(e.deferred, model.IdentityOf(step.Object.Ref)) {
 			continue
 		}
 		step.Writes = slices.Clone(step.Writes)
@@ -90,8 +90,8 @@ func (e *executor) write(ctx context.Context, w model.Write) (done bool, err err
 		return e.delete(ctx, w)
 	case model.DetachSecret:
 		return e.detachSecret(ctx, w.Object)
-	case model.ConfirmXR:
-		err = e.confirmXR(ctx)
+	case model.VerifyXR:
+		err = e.verifyXR(ctx)
 	case model.Patch:
 		_, err = e.patch(ctx, w, false)
 	case model.Resume:
@@ -120,7 +120,7 @@ func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err er
 		e.results.Wrote, e.results.Deleted = append(e.results.Wrote, dependency.Write{Reference: o.Ref}), append(e.results.Deleted, o)
 		e.client.Applier.MarkDeleted(req)
 		return true, nil
-	case e.trace.Job.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err):
+	case e.values.Job.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err):
 		e.results.InUse = true // Usages order a teardown, so this is not a failure.
 		return w.Op == model.Release, nil
 	case apierrors.IsNotFound(err), patch.IsStale(err): // The observed object was already deleted.
@@ -130,16 +130,16 @@ func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err er
 	return false, apierror.Stable(err)
 }
 
-func (e *executor) detachSecret(ctx context.Context, o *render.Observation) (done bool, err error) {
+func (e *executor) detachSecret(ctx context.Context, o *model.Observation) (done bool, err error) {
 	name, ok := protect.ConnectionSecret(o.Object)
 	if !ok {
 		return true, nil
 	}
-	secret := &render.Observation{Ref: model.SecretRef(name), Resource: corev1.SchemeGroupVersion.WithResource("secrets")}
+	secret := &model.Observation{Ref: model.SecretRef(name), Resource: corev1.SchemeGroupVersion.WithResource("secrets")}
 	if secret.Object, err = e.client.Live(ctx, secret.Ref, secret.Resource); secret.Object == nil || !metav1.IsControlledBy(secret.Object, o.Object) {
 		return err == nil, err
 	}
-	return e.update(ctx, model.Write{Op: model.Update, Object: secret, Patch: render.DetachPatch(secret)})
+	return e.update(ctx, model.Write{Op: model.Update, Object: secret, Patch: identity.DetachPatch(secret)})
 }
 
 func (e *executor) update(ctx context.Context, w model.Write) (done bool, err error) {

@@ -21,7 +21,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
@@ -133,7 +132,7 @@ func endReselection(ctx context.Context, c *cluster.Client) error {
 
 // writeReferences precedes the applies, so that an interrupted reconcile cannot leak a resource.
 func (e *executor) writeReferences(ctx context.Context) error {
-	x, planned := e.trace.Job.XR, e.trace.Plan.References
+	x, planned := e.values.Job.XR, e.values.Plan.References
 	next := x.Fork()
 	next.SetGeneratedNames(planned.GeneratedNames)
 	next.SetRestoreAfter(planned.RestoreAfter)
@@ -145,7 +144,7 @@ func (e *executor) writeReferences(ctx context.Context) error {
 		return fmt.Errorf("cannot write the references to composed resources: %w", err)
 	}
 	if outcome != apply.Unchanged {
-		e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: render.ReferenceTo(x.Unstructured), DriftCorrected: outcome == apply.DriftCorrected})
+		e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: model.ReferenceTo(x.Unstructured), DriftCorrected: outcome == apply.DriftCorrected})
 	}
 	if stored != x.Unstructured {
 		e.client.XR.Stored(stored)
@@ -163,7 +162,7 @@ const maxConflictAttempts = 5
 // of the request. That is intended for the annotations, which Crossplane would not keep up to date. The UID
 // prevents recreating a deleted XR, and the optimistic lock prevents reverting a user's concurrent change.
 func (e *executor) applyReferences(ctx context.Context) (*unstructured.Unstructured, apply.Outcome, error) {
-	x, planned, live := &e.client.XR, e.trace.Plan.References, e.trace.Job.XR
+	x, planned, live := &e.client.XR, e.values.Plan.References, e.values.Job.XR
 	for tries := 1; ; tries++ {
 		req := x.Request(v1.CompositeFieldManager)
 		req.Live, req.OptimisticLock = live.Unstructured, true
@@ -180,7 +179,7 @@ func (e *executor) applyReferences(ctx context.Context) (*unstructured.Unstructu
 			return stored, outcome, err
 		}
 		now, failed := x.API.Get(ctx, live.GetName(), metav1.GetOptions{})
-		if live = x.As(now); failed != nil || live.GetDeletionTimestamp() != nil || !live.SameSelection(e.trace.Job.XR) {
+		if live = x.As(now); failed != nil || live.GetDeletionTimestamp() != nil || !live.SameSelection(e.values.Job.XR) {
 			return nil, apply.Unchanged, err
 		}
 	}

@@ -6,6 +6,7 @@ package guard
 import (
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -33,7 +34,7 @@ func classOf(subject protect.Subject, rules *protect.Rules, n *model.Node) prote
 		subject.XR = n.Parent.Object
 	}
 	class := protect.Exempt
-	for _, name := range append([]string{n.Name}, n.FormerNames()...) {
+	for _, name := range append([]string{n.Name}, identity.FormerNames(n.Observation)...) {
 		subject.ResourceName = name
 		class = max(class, rules.Classify(subject))
 		if class == protect.Exempt {

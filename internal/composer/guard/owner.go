@@ -11,7 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -19,7 +20,7 @@ import (
 
 // Existing is an object that an XR would use as one of its own.
 type Existing struct {
-	*render.State
+	*model.State
 
 	Ref    dependency.Reference
 	Object *unstructured.Unstructured
@@ -44,7 +45,7 @@ func (e Existing) CheckProof(otherwise string) error {
 
 // WasComposed reports whether the XR is known to have composed the object under its current UID.
 func (e Existing) WasComposed() bool {
-	return e.Controls(e.Object) || e.Applied || e.HasDetached(e.Object) || e.DerivesNameOf(e.Object)
+	return e.Controls(e.Object) || e.Applied || e.HasDetached(e.Object) || identity.DerivesNameOf(e.State, e.Object)
 }
 
 // checkPredecessor returns an error if the controller is this XR under an earlier UID.

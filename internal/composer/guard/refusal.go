@@ -14,7 +14,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -33,10 +32,10 @@ func Refuse(refusals []error) error {
 }
 
 // Refusal describes the refused changes of one resource. Its message is redacted.
-func Refusal(t *model.Trace, res *render.Resource, changes []Change) error {
+func Refusal(v *model.Values, res *model.Resource, changes []Change) error {
 	// A desired value may come from a Secret, but connection details often repeat public ones.
-	public := append(t.PublicNames(), fmt.Sprint(t.Job.XR.Object["spec"]))
-	secrets := t.Desired.Pipeline.Secrets
+	public := append(v.PublicNames(), fmt.Sprint(v.Job.XR.Object["spec"]))
+	secrets := v.Desired.Pipeline.Secrets
 	command := confirmation(model.KubectlTarget(res.Ref), changes)
 	clauses := make([]string, len(changes))
 	for i, c := range changes {

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -59,7 +59,7 @@ func OrphansAfterResume(applied, desired *unstructured.Unstructured) bool {
 // ResumePatch returns the JSON merge patch that undoes a pause and an unfinished prune, except in the fields
 // that the pipeline sets.
 func ResumePatch(paused, desired *unstructured.Unstructured) map[string]any {
-	patch := render.PausePatch(false)
+	patch := identity.PausePatch(false)
 	if xr.Of(desired).Paused() {
 		unstructured.RemoveNestedField(patch, "metadata", "annotations", v1.AnnotationPaused)
 	}

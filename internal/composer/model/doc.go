@@ -7,9 +7,9 @@
 //	Job        the XR and the settings with which it is composed
 //	Observed   the XR's objects
 //	Desired    what its pipeline returned
-//	Plan       the writes to make, or what the plan still needs: Surroundings or a Confirmation
+//	Plan       the writes to make, or what the plan still needs: Surroundings or a Verification
 //	Results    what those writes did
 //
-// A Trace holds all of them, and Memory what the next plan needs to know. Kubernetes objects in these
+// Values holds all of them, and Memory what the next plan needs to know. Kubernetes objects in these
 // values are shared with informers, and must not be modified.
 package model

@@ -11,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -102,10 +101,10 @@ type Job struct {
 }
 
 // State returns the XR's state before anything is observed.
-func (j *Job) State() render.State {
-	state := render.State{XR: j.XR, Scope: j.Scope, Guarded: j.Guarded}
+func (j *Job) State() State {
+	state := State{XR: j.XR, Scope: j.Scope, Guarded: j.Guarded}
 	if j.XRD != nil {
-		state.Restore = render.RestoreApprovalOf(j.XR, j.XRD)
+		state.Restore = RestoreApprovalOf(j.XR, j.XRD)
 	}
 	return state
 }

@@ -15,7 +15,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -36,11 +35,11 @@ func ParentRef(obj *unstructured.Unstructured) dependency.Reference {
 	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
 		return dependency.Reference{GVK: schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), Namespace: obj.GetNamespace(), Name: owner.Name}
 	}
-	return render.ReferenceIn(obj, "claimRef")
+	return ReferenceIn(obj, "claimRef")
 }
 
 // UsageObject returns the object in a Usage's spec.by or spec.of. Its name is empty if there is none.
-func UsageObject(usage *render.Observation, side string) dependency.Reference {
+func UsageObject(usage *Observation, side string) dependency.Reference {
 	field := func(path ...string) string {
 		value, _, _ := unstructured.NestedString(usage.Object.Object, append([]string{"spec", side}, path...)...)
 		return value
@@ -52,9 +51,9 @@ func UsageObject(usage *render.Observation, side string) dependency.Reference {
 
 // Distinct keeps the first reference to each object. It modifies refs.
 func Distinct(refs []dependency.Reference) []dependency.Reference {
-	seen := map[render.Identity]bool{}
+	seen := map[Identity]bool{}
 	return slices.DeleteFunc(refs, func(ref dependency.Reference) (duplicate bool) {
-		duplicate, seen[render.IdentityOf(ref)] = seen[render.IdentityOf(ref)], true
+		duplicate, seen[IdentityOf(ref)] = seen[IdentityOf(ref)], true
 		return duplicate
 	})
 }
@@ -70,16 +69,16 @@ func KubectlTarget(ref dependency.Reference) string {
 
 // EffectOf returns the effect of deleting the object as it is.
 func EffectOf(obj *unstructured.Unstructured) xr.Effect {
-	switch _, isClaim := render.BoundXR(obj); {
+	switch _, isClaim := BoundXR(obj); {
 	case protect.Orphans(obj):
 		return xr.EffectOrphans
-	case isClaim && xr.Of(obj).HasFinalizer(v1.FinalizerClaim), render.IsComposite(obj), protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()):
+	case isClaim && xr.Of(obj).HasFinalizer(v1.FinalizerClaim), IsComposite(obj), protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()):
 		return xr.EffectDeletes
 	}
 	return xr.EffectDestroys
 }
 
-// CascadeEffectOf returns the effect on an object of deleting its XR. The XR first orphans the twins
+// CascadeEffectOf returns the effect on an object of deleting its XR. The XR first orphans the sharers
 // that a hold has paused.
 func CascadeEffectOf(obj *unstructured.Unstructured) xr.Effect {
 	if protect.OrphansWithXR(obj) {

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -26,10 +25,10 @@ var ErrOrphaned = errors.New("the XR's resources were orphaned")
 
 // Observed is the result of the observe stage. It is partial after an error.
 type Observed struct {
-	render.State
+	State
 	// Found has the referenced objects that exist, whatever controls them. It is empty for an XR without a
 	// deletion policy.
-	Found []*render.Observation
+	Found []*Observation
 	// Rediscovered lists the desired objects that were found without a reference.
 	Rediscovered []Rediscovery
 	// Versions has the served version of each kind that the XR references, or "" if there is none.
@@ -43,7 +42,7 @@ type Observed struct {
 	// The remaining fields are read after the pipeline has run.
 
 	// Adoptable has the objects that exist under a desired name, and that the pipeline did not observe.
-	Adoptable map[render.Identity]*unstructured.Unstructured
+	Adoptable map[Identity]*unstructured.Unstructured
 	// ConfigDefaults has only the kinds for which the pipeline has stopped naming a ProviderConfig.
 	ConfigDefaults ConfigDefaults
 	// Rules are compiled from the ProtectionPolicies whose resource versions are in Policies, by name.
@@ -62,31 +61,31 @@ type Rediscovery struct {
 }
 
 // Controlled returns the objects in Found that the XR controls.
-func (o *Observed) Controlled() []*render.Observation {
-	return slices.DeleteFunc(slices.Clone(o.Found), func(found *render.Observation) bool { return !o.Controls(found.Object) })
+func (o *Observed) Controlled() []*Observation {
+	return slices.DeleteFunc(slices.Clone(o.Found), func(found *Observation) bool { return !o.Controls(found.Object) })
 }
 
 // Own returns the XR's objects, except those that a prune has detached.
-func (o *Observed) Own() []*render.Observation {
-	return slices.DeleteFunc(slices.Concat(o.Observed, o.Unverified), func(own *render.Observation) bool {
+func (o *Observed) Own() []*Observation {
+	return slices.DeleteFunc(slices.Concat(o.Composed, o.Unproven), func(own *Observation) bool {
 		return o.HasDetached(own.Object) && !o.Controls(own.Object)
 	})
 }
 
 // ByIdentity indexes the objects that the pipeline can observe.
-func (o *Observed) ByIdentity() map[render.Identity]*render.Observation {
-	index := make(map[render.Identity]*render.Observation, len(o.Observed))
-	for _, observed := range o.Observed {
-		index[render.IdentityOf(observed.Ref)] = observed
+func (o *Observed) ByIdentity() map[Identity]*Observation {
+	index := make(map[Identity]*Observation, len(o.Composed))
+	for _, observed := range o.Composed {
+		index[IdentityOf(observed.Ref)] = observed
 	}
 	return index
 }
 
 // Overwrites pairs the resources of custom kinds that can be applied with their existing objects.
-func (o *Observed) Overwrites(resources []*render.Resource) (found []Overwrite) {
+func (o *Observed) Overwrites(resources []*Resource) (found []Overwrite) {
 	observed := o.ByIdentity()
 	for _, res := range resources {
-		u := Overwrite{Resource: res, Live: o.Adoptable[render.IdentityOf(res.Ref)], Observed: observed[render.IdentityOf(res.Ref)]}
+		u := Overwrite{Resource: res, Live: o.Adoptable[IdentityOf(res.Ref)], Observed: observed[IdentityOf(res.Ref)]}
 		if u.Observed != nil {
 			u.Live = u.Observed.Object
 		}
@@ -101,29 +100,29 @@ func (o *Observed) Overwrites(resources []*render.Resource) (found []Overwrite) 
 type Desired struct {
 	Pipeline pipeline.Output
 	// Status is what the pipeline desires for the XR. After a failure of the pipeline, it has only conditions.
-	Status render.Status
+	Status Status
 	// Draft has the desired resources. It is nil if the pipeline failed.
-	Draft *render.Draft
+	Draft *Draft
 }
 
 // Needs lists the objects whose Surroundings a plan needs.
 type Needs struct {
 	// Undesired objects may be deleted. Staying lists the XR's other objects if there are any of those.
-	Undesired, Staying []*render.Observation
+	Undesired, Staying []*Observation
 	// Usages are undesired too, and wait for their using objects.
-	Usages []*render.Observation
+	Usages []*Observation
 	// Paused objects are desired, but a hold has paused them.
-	Paused []*render.Observation
+	Paused []*Observation
 	// Updates may make managed resources destroy their external resources on deletion.
 	Updates []Overwrite
 }
 
 // An Overwrite is a desired resource, and the object that it overwrites.
 type Overwrite struct {
-	*render.Resource
+	*Resource
 	Live *unstructured.Unstructured
 	// Observed is the object as the pipeline received it, or nil if the XR would adopt it.
-	Observed *render.Observation
+	Observed *Observation
 }
 
 // Node returns the object in the form that protection rules classify.
@@ -131,7 +130,7 @@ func (u Overwrite) Node() *Node {
 	if u.Observed != nil {
 		return &Node{Observation: u.Observed}
 	}
-	return &Node{Observation: &render.Observation{Name: u.Name, Ref: u.Ref, Object: u.Live}}
+	return &Node{Observation: &Observation{Name: u.Name, Ref: u.Ref, Object: u.Live}}
 }
 
 // Surroundings are the objects beyond an XR's own on which a decision depends. Only those that Needs asks
@@ -164,7 +163,7 @@ type Surroundings struct {
 
 // A Node is an object under the XR's root. Its parent is the XR that composed it, or its claim.
 type Node struct {
-	*render.Observation
+	*Observation
 
 	Parent *Node
 }
@@ -177,7 +176,7 @@ type Tree struct {
 
 // A Lookup lists the objects that were found before Err, if that is set.
 type Lookup struct {
-	Objects []*render.Observation
+	Objects []*Observation
 	Err     error
 }
 

@@ -12,21 +12,19 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// RetryDelay is the time until an unconfirmed or unprepared deletion is planned again. No event announces
+// RetryDelay is the time until an unverified or unprepared deletion is planned again. No event announces
 // that a watch has reconnected.
 const RetryDelay = 2 * time.Second
 
 // A Plan is the result of the plan stage.
 type Plan struct {
 	// If Needs or Irreversible is set, the plan has no writes. The driver must supply the Surroundings or the
-	// Confirmation, and plan again.
+	// Verification, and plan again.
 	Needs        *Needs
 	Irreversible *Irreversible
 	// Memory replaces the XR's.
@@ -39,15 +37,15 @@ type Plan struct {
 
 	// Removals prepare and delete the undesired objects.
 	Removals   []Step
-	References render.References
+	References References
 	// Apply lists the desired resources by name, including those that are up to date. Guards apply to each.
-	Apply  []*render.Resource
+	Apply  []*Resource
 	Guards Guards
 	// Resumes end the holds of objects that are desired again. They follow the applies, so that a provider
 	// never sees the former spec.
 	Resumes []Step
 	// Secret is the connection Secret of a LegacyCluster XR, or nil.
-	Secret *render.Resource
+	Secret *Resource
 	// EndsReselection removes the XR's mark, and EndsTeardown its finalizer, if all other writes succeed.
 	EndsReselection, EndsTeardown bool
 
@@ -62,7 +60,7 @@ type Plan struct {
 // IsFinal reports whether the plan of a pipeline has its writes, and asks for nothing more.
 func (p *Plan) IsFinal() bool { return p.Deletions != nil }
 
-// Irreversible describes the writes that are due, and need a Confirmation. It lists none if only the end of a
+// Irreversible describes the writes that are due, and need a Verification. It lists none if only the end of a
 // teardown does.
 type Irreversible struct {
 	Deletions, Updates []types.UID
@@ -72,9 +70,8 @@ type Irreversible struct {
 	Inputs []dependency.Input
 }
 
-// A Confirmation says whether a plan was made from the present state of the cluster. It comes from the driver, and
-// is unrelated to a user's confirmation of a hold.
-type Confirmation struct {
+// A Verification says whether a plan was made from the present state of the cluster.
+type Verification struct {
 	At time.Time
 	// Current is true if it was. Otherwise Lag describes a watch that is behind, or is empty if the XR is changing.
 	Current bool
@@ -83,13 +80,13 @@ type Confirmation struct {
 
 // Deletions is the decision on the objects that the pipeline no longer desires.
 type Deletions struct {
-	deletion.Decision
+	Decision
 	// Facts are the input of the decision.
-	Facts deletion.Input
+	Facts DeletionFacts
 	// Undesired lists all of the objects. The decision leaves out those that are terminating.
-	Undesired []*render.Observation
+	Undesired []*Observation
 	// Scheduled lists the objects whose grace period has just started, and that nothing else holds.
-	Scheduled []*render.Observation
+	Scheduled []*Observation
 	// Nested lists the XRs and claims that the XR keeps and that report held deletions of their own.
 	Nested []xr.XR
 	// Unmoved explains why objects did not follow a move or its revert.
@@ -101,14 +98,14 @@ type Deletions struct {
 }
 
 // Terminating returns the undesired objects that were already being deleted.
-func (d *Deletions) Terminating() []*render.Observation {
-	return slices.DeleteFunc(slices.Clone(d.Undesired), func(o *render.Observation) bool { return !o.IsTerminating() })
+func (d *Deletions) Terminating() []*Observation {
+	return slices.DeleteFunc(slices.Clone(d.Undesired), func(o *Observation) bool { return !o.IsTerminating() })
 }
 
 // A Step is a sequence of writes for one object. It ends at the first write that fails or that finds its
 // object changed. A failure does not affect other steps.
 type Step struct {
-	Object *render.Observation
+	Object *Observation
 	Writes []Write
 	// Err, if set, fails the step without a write. Failure is the text that precedes any error of the step.
 	Err     error
@@ -116,15 +113,15 @@ type Step struct {
 
 	// InPrune is true for a deletion that a user has confirmed. Those start only after every DetachSecret has succeeded.
 	InPrune bool
-	// Wave orders those deletions. A wave does not start after the deletion of an object with a HeadStart.
-	Wave      int
-	HeadStart bool
+	// Wave orders those deletions. A wave does not start after the deletion of an object with DelaysNextWave.
+	Wave           int
+	DelaysNextWave bool
 }
 
 // A Write is one request.
 type Write struct {
 	Op     Op
-	Object *render.Observation
+	Object *Observation
 	// Patch is the JSON merge patch of an Op that changes the object, or its Subresource if that is set.
 	Patch       map[string]any
 	Subresource string
@@ -153,12 +150,12 @@ const (
 	Delete Op = "delete"
 	// Release is a Delete that also succeeds if a Usage denies it, because the garbage collector repeats it.
 	Release Op = "release"
-	// ConfirmXR writes nothing. It ends the reconcile if the XR has been deleted.
-	ConfirmXR Op = "confirm the XR of"
+	// VerifyXR writes nothing. It ends the reconcile if the XR has been deleted.
+	VerifyXR Op = "verify the XR of"
 )
 
-// ErrWaiting is the verdict on a destructive update that may still be confirmed. It is never reported.
-var ErrWaiting = errors.New("the update is not confirmed yet")
+// ErrWaiting is the verdict on a destructive update that may still be verified. It is never reported.
+var ErrWaiting = errors.New("the update is not verified yet")
 
 // Guards are the plan's decisions on the two updates that destroy data. The execute stage applies them to the
 // version of each object that it overwrites.
@@ -173,12 +170,12 @@ type Guards struct {
 // Memory is what one plan passes to the next. It is not persisted: losing it can delay a deletion, but never
 // allow one.
 type Memory struct {
-	Deletions deletion.Queue
+	Deletions DeletionQueue
 	// Updates has the grace periods of the destructive updates.
-	Updates deletion.Periods
+	Updates GracePeriods
 }
 
 // NewMemory returns the Memory of an XR that this process has not reconciled yet.
 func NewMemory(x xr.XR) Memory {
-	return Memory{Deletions: deletion.NewQueue(x)}
+	return Memory{Deletions: NewDeletionQueue(x)}
 }

@@ -8,7 +8,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -25,7 +24,7 @@ type Results struct {
 	Resources []Applied
 	// Wrote lists the modified objects. It includes the XR if its references changed.
 	Wrote   []dependency.Write
-	Deleted []*render.Observation
+	Deleted []*Observation
 	// Adopted lists the objects that the XR took over only because they have a desired name.
 	Adopted []dependency.Reference
 	// Abandoned describes each change to the external name of a managed resource.
@@ -59,58 +58,58 @@ type Applied struct {
 	Object *unstructured.Unstructured
 	// Err is set if the resource could not be applied.
 	Err error
-	// Waiting is true if the resource was not applied, because its destructive update awaits confirmation.
+	// Waiting is true if the resource was not applied, because its destructive update awaits verification.
 	Waiting bool
 }
 
 // HasDeleted reports whether the object is in Deleted.
-func (r *Results) HasDeleted(o *render.Observation) bool {
-	return slices.ContainsFunc(r.Deleted, func(d *render.Observation) bool { return d.Object.GetUID() == o.Object.GetUID() })
+func (r *Results) HasDeleted(o *Observation) bool {
+	return slices.ContainsFunc(r.Deleted, func(d *Observation) bool { return d.Object.GetUID() == o.Object.GetUID() })
 }
 
-// A Trace holds the values of one reconcile. Those of the stages that it did not reach are zero.
-type Trace struct {
+// Values holds the results of the stages of one reconcile. Those of the stages that it did not reach are zero.
+type Values struct {
 	Selection    Selection
 	Job          Job
 	Observed     Observed
 	Desired      Desired
 	Surroundings *Surroundings
-	Confirmation *Confirmation
+	Verification *Verification
 	Plan         Plan
 	Results      Results
 }
 
 // Messages returns the functions' results, followed by the warnings of the later stages. All are redacted.
-func (t *Trace) Messages() []pipeline.Result {
-	warnings := slices.Clone(t.Results.Warnings)
-	if t.Desired.Draft != nil {
-		warnings = slices.Concat(t.Desired.Draft.Results, warnings)
+func (v *Values) Messages() []pipeline.Result {
+	warnings := slices.Clone(v.Results.Warnings)
+	if v.Desired.Draft != nil {
+		warnings = slices.Concat(v.Desired.Draft.Results, warnings)
 	}
 	for i := range warnings {
-		warnings[i].Message = t.Desired.Pipeline.Secrets.Text(warnings[i].Message)
+		warnings[i].Message = v.Desired.Pipeline.Secrets.Text(warnings[i].Message)
 	}
-	return slices.Concat(t.Desired.Pipeline.Results, warnings, t.Plan.Warnings)
+	return slices.Concat(v.Desired.Pipeline.Results, warnings, v.Plan.Warnings)
 }
 
 // PublicNames returns the names of the XR, of its objects and of their connection Secrets, and the
 // stored addresses. Connection details often repeat them, which does not make them secret.
-func (t *Trace) PublicNames() []string {
-	x := t.Job.XR
+func (v *Values) PublicNames() []string {
+	x := v.Job.XR
 	names := []string{x.GetNamespace(), x.GetName(), protect.ExternalName.In(x.Unstructured)}
 	addSecret := func(obj *unstructured.Unstructured) {
 		if secret, ok := protect.ConnectionSecret(obj); ok {
 			names = append(names, secret.String())
 		}
 	}
-	for _, o := range t.Observed.Observed {
+	for _, o := range v.Observed.Composed {
 		names = append(names, o.Name, o.Ref.String())
 		addSecret(o.Object)
 		for _, part := range protect.AddressOf(o.Object) {
 			names = append(names, part.In(o.Object))
 		}
 	}
-	if t.Desired.Draft != nil {
-		for _, res := range t.Desired.Draft.Resources {
+	if v.Desired.Draft != nil {
+		for _, res := range v.Desired.Draft.Resources {
 			addSecret(res.Object)
 		}
 	}
@@ -118,19 +117,19 @@ func (t *Trace) PublicNames() []string {
 }
 
 // Required returns the XR's requirements. They are complete only on success.
-func (t *Trace) Required() []dependency.Requirement {
-	return slices.Concat(t.Observed.Required, t.Desired.Pipeline.Requirements)
+func (v *Values) Required() []dependency.Requirement {
+	return slices.Concat(v.Observed.Required, v.Desired.Pipeline.Requirements)
 }
 
 // Related returns the objects on which a decision depends, except the XR's own resources.
-func (t *Trace) Related() []dependency.Reference {
-	related := t.Observed.Related
-	if t.Surroundings != nil {
-		related = slices.Concat(related, t.Surroundings.Related)
+func (v *Values) Related() []dependency.Reference {
+	related := v.Observed.Related
+	if v.Surroundings != nil {
+		related = slices.Concat(related, v.Surroundings.Related)
 	}
 	if len(related) == 0 {
 		return nil
 	}
-	own := Distinct(slices.Concat(t.Observed.ResourceRefs(), t.Plan.Dependencies))
+	own := Distinct(slices.Concat(v.Observed.ResourceRefs(), v.Plan.Dependencies))
 	return Distinct(slices.Concat(own, related))[len(own):]
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -44,20 +43,20 @@ func readDefinitions(ctx context.Context, c *cluster.Client) (model.Definitions,
 }
 
 // ProtectedData returns what deleting the XR would destroy. It never needs the pipeline, so that a paused or
-// failing XR is protected too: unless the trace is complete, it reads the resources, and reports that it did.
+// failing XR is protected too: unless the values is complete, it reads the resources, and reports that it did.
 // If some are unknown, the result is no less than the stored one.
-func ProtectedData(ctx context.Context, c *cluster.Client, t *model.Trace) (_ xr.ProtectedData, hasRead bool) {
+func ProtectedData(ctx context.Context, c *cluster.Client, v *model.Values) (_ xr.ProtectedData, hasRead bool) {
 	job := c.XR.Job()
 	stored := job.XR.Records().ProtectedData
-	rules := t.Observed.Rules
+	rules := v.Observed.Rules
 	if rules == nil {
 		rules, _, _ = readRules(ctx, c)
 	}
 	if rules == nil || c.XR.Before.IsDeleting() {
 		return stored, false
 	}
-	if t.Results.Complete {
-		return rules.DataOf(job.XR.Unstructured, remaining(t)), false
+	if v.Results.Complete {
+		return rules.DataOf(job.XR.Unstructured, remaining(v)), false
 	}
 	resources, complete := readProtectable(ctx, c, &job, rules)
 	if data := rules.DataOf(job.XR.Unstructured, resources); complete || data.Count >= stored.Count {
@@ -67,14 +66,14 @@ func ProtectedData(ctx context.Context, c *cluster.Client, t *model.Trace) (_ xr
 }
 
 // remaining returns the XR's resources after a complete reconcile, newer versions first.
-func remaining(t *model.Trace) (found []*unstructured.Unstructured) {
-	for _, r := range t.Results.Resources {
+func remaining(v *model.Values) (found []*unstructured.Unstructured) {
+	for _, r := range v.Results.Resources {
 		if r.Object != nil {
 			found = append(found, r.Object)
 		}
 	}
-	for _, o := range t.Observed.Own() {
-		if !t.Results.HasDeleted(o) {
+	for _, o := range v.Observed.Own() {
+		if !v.Results.HasDeleted(o) {
 			found = append(found, o.Object)
 		}
 	}
@@ -104,7 +103,7 @@ func readProtectable(ctx context.Context, c *cluster.Client, job *model.Job, rul
 
 // Paused returns the resources of a deleting XR that a hold has paused. It makes no request if there are none.
 // After an error it returns some of them.
-func Paused(ctx context.Context, c *cluster.Client, job *model.Job) (paused []*render.Observation, failure error) {
+func Paused(ctx context.Context, c *cluster.Client, job *model.Job) (paused []*model.Observation, failure error) {
 	if checkLimit(job) != nil {
 		return nil, nil //nolint:nilerr // Invalid references must not block the deletion.
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
@@ -52,7 +51,7 @@ type observer struct {
 
 	job *model.Job
 	// desired is empty until the pipeline has run.
-	desired   []*render.Resource
+	desired   []*model.Resource
 	foundOnly bool
 }
 
@@ -78,7 +77,7 @@ func (o *observer) observeAll(ctx context.Context) error {
 	if err := o.observeUnreferenced(ctx); err != nil {
 		return err
 	}
-	isOrphan := func(f *render.Observation) bool { return f.Name != "" && !f.IsTerminating() && !o.IsForeign(f.Object) }
+	isOrphan := func(f *model.Observation) bool { return f.Name != "" && !f.IsTerminating() && !o.IsForeign(f.Object) }
 	if o.XR.IsDeleting() && len(o.Controlled()) == 0 && slices.ContainsFunc(o.Found, isOrphan) {
 		return model.ErrOrphaned
 	}
@@ -123,7 +122,7 @@ func (o *observer) observeReferenced(ctx context.Context) error {
 
 func (o *observer) observeOne(ctx context.Context, ref dependency.Reference) error {
 	objects, ref, err := o.depend(ctx, ref)
-	var found *render.Observation
+	var found *model.Observation
 	if err == nil {
 		found, err = o.latest(ctx, objects, ref)
 	} else if isUnserved(err) {
@@ -145,9 +144,9 @@ func (o *observer) observeOne(ctx context.Context, ref dependency.Reference) err
 	return o.add(ctx, found)
 }
 
-func (o *observer) addFound(found *render.Observation) {
-	isSame := func(other *render.Observation) bool {
-		return render.IdentityOf(other.Ref) == render.IdentityOf(found.Ref)
+func (o *observer) addFound(found *model.Observation) {
+	isSame := func(other *model.Observation) bool {
+		return model.IdentityOf(other.Ref) == model.IdentityOf(found.Ref)
 	}
 	if (o.XR.DeletionPolicy() != "" || o.Guarded) && !slices.ContainsFunc(o.Found, isSame) {
 		o.Found = append(o.Found, found)
@@ -155,7 +154,7 @@ func (o *observer) addFound(found *render.Observation) {
 }
 
 // add adds an object to the state that functions receive, if it is the XR's.
-func (o *observer) add(ctx context.Context, found *render.Observation) error {
+func (o *observer) add(ctx context.Context, found *model.Observation) error {
 	existing := o.client.Existing(&o.State, found.Ref, found.Resource, found.Object)
 	if err := existing.CheckProof("remove it from resourceRefs"); err != nil || o.IsForeign(found.Object) {
 		if o.XR.IsDeleting() {
@@ -174,7 +173,7 @@ func (o *observer) add(ctx context.Context, found *render.Observation) error {
 	if err := o.observeDetails(ctx, found); err != nil {
 		return err
 	}
-	o.Observed = append(o.Observed, found)
+	o.Composed = append(o.Composed, found)
 	return nil
 }
 
@@ -183,7 +182,7 @@ func (o *observer) add(ctx context.Context, found *render.Observation) error {
 //
 // A deleting XR always reads the API server: a cached object may have been orphaned since, and a
 // missing one ends the teardown.
-func (o *observer) latest(ctx context.Context, objects cluster.Objects, ref dependency.Reference) (*render.Observation, error) {
+func (o *observer) latest(ctx context.Context, objects cluster.Objects, ref dependency.Reference) (*model.Observation, error) {
 	cached, err := objects.Get(ctx, ref.Namespace, ref.Name)
 	if err != nil {
 		return nil, err
@@ -223,7 +222,7 @@ func (o *observer) requestFor(ref dependency.Reference, resource schema.GroupVer
 }
 
 // observeDetails reads the connection Secret of a resource, if it has one.
-func (o *observer) observeDetails(ctx context.Context, found *render.Observation) (err error) {
+func (o *observer) observeDetails(ctx context.Context, found *model.Observation) (err error) {
 	secret, ok := found.ConnectionSecretRef()
 	if !ok {
 		return nil
@@ -257,12 +256,12 @@ func (o *observer) observeConnection(ctx context.Context) error {
 	if err := existing.CheckSecretProof(); err != nil {
 		return err
 	}
-	o.ConnectionSecret = render.Observation{Ref: secret.Ref, Object: secret.Object}
+	o.ConnectionSecret = model.Observation{Ref: secret.Ref, Object: secret.Object}
 	o.ConnectionSecret.ConnectionDetails, err = pipeline.DecodeSecretData(secret.Object)
 	return err
 }
 
-func (o *observer) dependOnLatest(ctx context.Context, ref dependency.Reference) (*render.Observation, error) {
+func (o *observer) dependOnLatest(ctx context.Context, ref dependency.Reference) (*model.Observation, error) {
 	objects, err := o.client.Host.Depend(ctx, ref)
 	if err != nil {
 		return nil, err

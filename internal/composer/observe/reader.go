@@ -20,7 +20,7 @@ import (
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 )
 
@@ -55,7 +55,7 @@ func (r *reader) depend(ctx context.Context, ref dependency.Reference) (cluster.
 
 // read returns an object, or nil if it does not exist. It ignores the namespace if the kind is
 // cluster-scoped, and starts no watch that would fail.
-func (r *reader) read(ctx context.Context, ref dependency.Reference) (*render.Observation, error) {
+func (r *reader) read(ctx context.Context, ref dependency.Reference) (*model.Observation, error) {
 	version, err := r.probeOnce(ctx, ref)
 	if ref.GVK.Version = version; err != nil {
 		return nil, err
@@ -77,11 +77,11 @@ func (r *reader) read(ctx context.Context, ref dependency.Reference) (*render.Ob
 }
 
 // observationOf returns nil if the object is nil.
-func observationOf(ref dependency.Reference, objects cluster.Objects, object *unstructured.Unstructured) *render.Observation {
+func observationOf(ref dependency.Reference, objects cluster.Objects, object *unstructured.Unstructured) *model.Observation {
 	if object == nil {
 		return nil
 	}
-	return &render.Observation{Name: object.GetAnnotations()[v1.AnnotationCompositionResourceName], Ref: ref, Resource: objects.Resource(), Object: object}
+	return &model.Observation{Name: object.GetAnnotations()[v1.AnnotationCompositionResourceName], Ref: ref, Resource: objects.Resource(), Object: object}
 }
 
 type probeResult struct {

@@ -23,7 +23,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -71,18 +70,18 @@ func (s *surveyor) survey(ctx context.Context, needs *model.Needs) (err error) {
 		s.out.Users[usage.Object.GetUID()] = s.controllers(ctx, model.UsageObject(usage, "by"))
 	}
 	for _, o := range needs.Paused {
-		if ref, isClaim := render.BoundXR(o.Object); isClaim {
+		if ref, isClaim := model.BoundXR(o.Object); isClaim {
 			s.out.Bound[o.Object.GetUID()] = lookupOf(s.read(ctx, ref))
 		}
 	}
 	return nil
 }
 
-func lookupOf(found *render.Observation, err error) model.Lookup {
+func lookupOf(found *model.Observation, err error) model.Lookup {
 	if found == nil {
 		return model.Lookup{Err: err}
 	}
-	return model.Lookup{Objects: []*render.Observation{found}}
+	return model.Lookup{Objects: []*model.Observation{found}}
 }
 
 // readTrees reads all that is below the undesired objects, and the rest of the tree under the root XR.
@@ -107,10 +106,10 @@ func (s *surveyor) readTrees(ctx context.Context, needs *model.Needs) error {
 }
 
 // A childReader returns the object at one of the parent's references, or nil to leave it out.
-type childReader func(ctx context.Context, parent *model.Node, ref dependency.Reference) (*render.Observation, error)
+type childReader func(ctx context.Context, parent *model.Node, ref dependency.Reference) (*model.Observation, error)
 
 // walk returns the object and all that is below it.
-func (s *surveyor) walk(ctx context.Context, top *render.Observation, read childReader) model.Tree {
+func (s *surveyor) walk(ctx context.Context, top *model.Observation, read childReader) model.Tree {
 	tree, seen := model.Tree{Nodes: []*model.Node{{Observation: top}}}, sets.New(top.Object.GetUID())
 	for i := 0; i < len(tree.Nodes); i++ {
 		parent := tree.Nodes[i]
@@ -138,15 +137,15 @@ func (s *surveyor) walk(ctx context.Context, top *render.Observation, read child
 // readGracePeriod finds none for an XR whose revision is missing or invalid, because that omits nothing.
 func (s *surveyor) readGracePeriod(ctx context.Context, obj *unstructured.Unstructured) {
 	name, revision := xr.Of(obj).CompositionRevisionRef(), &v1.CompositionRevision{}
-	if render.IsComposite(obj) && s.client.Cache.Get(ctx, client.ObjectKey{Name: name}, revision, client.UnsafeDisableDeepCopy) == nil {
+	if model.IsComposite(obj) && s.client.Cache.Get(ctx, client.ObjectKey{Name: name}, revision, client.UnsafeDisableDeepCopy) == nil {
 		s.out.GracePeriods[name], _ = v1.DeletionGracePeriod(revision.Annotations, s.job.DeletionGracePeriod)
 	}
 }
 
 // childRefs adds the other objects that are deleted with an XR to its stored references.
 func (s *surveyor) childRefs(obj *unstructured.Unstructured) []dependency.Reference {
-	refs := render.StoredRefs(obj)
-	if !render.IsComposite(obj) {
+	refs := model.StoredRefs(obj)
+	if !model.IsComposite(obj) {
 		return refs
 	}
 	if secret := xr.Of(obj).ConnectionSecretRef(); secret.Namespace != "" {
@@ -156,18 +155,18 @@ func (s *surveyor) childRefs(obj *unstructured.Unstructured) []dependency.Refere
 	lost := !xr.Of(obj).ResourceRefsAppliedBy(v1.CompositeFieldManager)
 	for _, child := range s.client.Host.ControlledBy(obj.GetUID()) {
 		if child.GetNamespace() == obj.GetNamespace() || obj.GetNamespace() == "" && lost {
-			refs = append(refs, render.ReferenceTo(child))
+			refs = append(refs, model.ReferenceTo(child))
 		}
 	}
 	return model.Distinct(refs)
 }
 
 func (s *surveyor) isBelow(parent, child *unstructured.Unstructured) bool {
-	return render.Owns(parent, child) && (child.GetDeletionTimestamp() == nil || len(s.childRefs(child)) > 0)
+	return model.Owns(parent, child) && (child.GetDeletionTimestamp() == nil || len(s.childRefs(child)) > 0)
 }
 
 // readLeaving reads an object below an undesired resource.
-func (s *surveyor) readLeaving(ctx context.Context, parent *model.Node, ref dependency.Reference) (*render.Observation, error) {
+func (s *surveyor) readLeaving(ctx context.Context, parent *model.Node, ref dependency.Reference) (*model.Observation, error) {
 	child, err := s.read(ctx, ref)
 	switch {
 	case err != nil:
@@ -179,13 +178,13 @@ func (s *surveyor) readLeaving(ctx context.Context, parent *model.Node, ref depe
 }
 
 // awaitsAdoption is false for a child that a prune has detached.
-func awaitsAdoption(parent *unstructured.Unstructured, child *render.Observation) bool {
-	return child.Name != "" && !render.Owns(parent, child.Object) && metav1.GetControllerOfNoCopy(child.Object) == nil &&
+func awaitsAdoption(parent *unstructured.Unstructured, child *model.Observation) bool {
+	return child.Name != "" && !model.Owns(parent, child.Object) && metav1.GetControllerOfNoCopy(child.Object) == nil &&
 		child.Object.GetAnnotations()[v1.AnnotationDetached] != string(parent.GetUID())
 }
 
 // readRemaining reads only the objects that can affect a hold, and leaves out the XR itself.
-func (s *surveyor) readRemaining(ctx context.Context, parent *model.Node, ref dependency.Reference) (*render.Observation, error) {
+func (s *surveyor) readRemaining(ctx context.Context, parent *model.Node, ref dependency.Reference) (*model.Observation, error) {
 	if !model.IsCustom(ref) || refersTo(ref, s.job.XR.Unstructured) {
 		return nil, nil
 	}
@@ -200,7 +199,7 @@ func (s *surveyor) readRemaining(ctx context.Context, parent *model.Node, ref de
 }
 
 func refersTo(ref dependency.Reference, obj *unstructured.Unstructured) bool {
-	return render.IdentityOf(ref) == render.IdentityOf(render.ReferenceTo(obj))
+	return model.IdentityOf(ref) == model.IdentityOf(model.ReferenceTo(obj))
 }
 
 // ancestors returns the XRs and nested claims above the XR. A tenant can write any owner reference, so each of
@@ -216,7 +215,7 @@ func (s *surveyor) ancestors(ctx context.Context) (found model.Lookup) {
 			found.Err = fmt.Errorf("cannot read %s: %w", ref, err)
 		}
 		isChild := func(r dependency.Reference) bool { return refersTo(r, child) }
-		if parent == nil || !render.Owns(parent.Object, child) || !slices.ContainsFunc(s.childRefs(parent.Object), isChild) {
+		if parent == nil || !model.Owns(parent.Object, child) || !slices.ContainsFunc(s.childRefs(parent.Object), isChild) {
 			break
 		}
 		found.Objects, child = append(found.Objects, parent), parent.Object
@@ -290,7 +289,7 @@ func (s *surveyor) checkAncestors(ctx context.Context) error {
 			return nil // The operator can read every XR and claim.
 		case err != nil:
 			return fmt.Errorf("cannot read an XR or claim above the XR: %w", err)
-		case parent == nil || !render.Owns(parent, child):
+		case parent == nil || !model.Owns(parent, child):
 			return errBelowDeletion
 		}
 		child = parent

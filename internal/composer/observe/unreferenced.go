@@ -17,7 +17,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -31,7 +30,7 @@ var ErrIncomplete = errors.New("composed resources appeared while the pipeline w
 // have used an invalid cache.
 func Targets(ctx context.Context, c *cluster.Client, job *model.Job, known model.Observed, desired model.Desired) (model.Observed, error) {
 	o := newObserver(c, job, known)
-	o.desired, o.Adoptable = desired.Draft.Resources, map[render.Identity]*unstructured.Unstructured{}
+	o.desired, o.Adoptable = desired.Draft.Resources, map[model.Identity]*unstructured.Unstructured{}
 	if err := o.observeUnreferenced(ctx); err != nil {
 		return o.result(), err
 	}
@@ -40,7 +39,7 @@ func Targets(ctx context.Context, c *cluster.Client, job *model.Job, known model
 			return o.result(), fmt.Errorf("resource %q: %w", res.Name, err)
 		}
 	}
-	if len(o.Observed) > len(known.Observed) {
+	if len(o.Composed) > len(known.Composed) {
 		return o.result(), ErrIncomplete
 	}
 	var err error
@@ -56,7 +55,7 @@ func Targets(ctx context.Context, c *cluster.Client, job *model.Job, known model
 // observeUnreferenced observes the objects that the XR composed and no longer references, as after
 // kubectl replace. It can only find objects of watched kinds.
 func (o *observer) observeUnreferenced(ctx context.Context) error {
-	o.Unverified = nil
+	o.Unproven = nil
 	if o.XR.ResourceRefsAppliedBy(v1.CompositeFieldManager) {
 		return o.observeListed(ctx)
 	}
@@ -66,18 +65,18 @@ func (o *observer) observeUnreferenced(ctx context.Context) error {
 		return err
 	}
 	for _, object := range slices.Concat(o.client.Host.ControlledBy(o.XR.GetUID()), applied) {
-		ref, name := render.ReferenceTo(object), object.GetAnnotations()[v1.AnnotationCompositionResourceName]
+		ref, name := model.ReferenceTo(object), object.GetAnnotations()[v1.AnnotationCompositionResourceName]
 		// A terminating object does not hold its resource name, because its successor may already exist.
-		hasName := func(other *render.Observation) bool { return other.Name == name && !other.IsTerminating() }
+		hasName := func(other *model.Observation) bool { return other.Name == name && !other.IsTerminating() }
 		switch {
 		case name == "", object.GetDeletionTimestamp() != nil, o.ObservedAt(ref) != nil:
 			continue
 		case o.Scope == v1.ScopeNamespaced && ref.Namespace != o.XR.GetNamespace():
 			continue
-		case slices.ContainsFunc(o.Observed, hasName):
+		case slices.ContainsFunc(o.Composed, hasName):
 			continue // A copy of a composed resource never displaces the original, which is older.
 		}
-		if err := o.observeIfVerified(ctx, &render.Observation{Name: name, Ref: ref, Object: object}); err != nil {
+		if err := o.observeIfVerified(ctx, &model.Observation{Name: name, Ref: ref, Object: object}); err != nil {
 			return err
 		}
 	}
@@ -89,7 +88,7 @@ func referenceTo(id xr.ObjectID) dependency.Reference {
 }
 
 // readControlled returns the object that the XR's status names, or nil unless it is unobserved and still the XR's.
-func (o *observer) readControlled(ctx context.Context, id xr.ObjectID) (*render.Observation, error) {
+func (o *observer) readControlled(ctx context.Context, id xr.ObjectID) (*model.Observation, error) {
 	if o.ObservedAt(referenceTo(id)) != nil {
 		return nil, nil
 	}
@@ -100,11 +99,11 @@ func (o *observer) readControlled(ctx context.Context, id xr.ObjectID) (*render.
 	return found, err
 }
 
-// observeListed finds the unverified objects whose deletions have started. The XR never references them, so
+// observeListed finds the unproven objects whose deletions have started. The XR never references them, so
 // only its status leads to them once it has references again.
 func (o *observer) observeListed(ctx context.Context) error {
 	if o.XR.GetNamespace() != "" || o.foundOnly {
-		return nil // Only a cluster-scoped XR has unverified objects, and only a pipeline can omit them.
+		return nil // Only a cluster-scoped XR has unproven objects, and only a pipeline can omit them.
 	}
 	for _, d := range o.XR.Records().Deletions {
 		if d.Of != "" || d.State == xr.DeletionDone {
@@ -114,7 +113,7 @@ func (o *observer) observeListed(ctx context.Context) error {
 		case err != nil && !isUnwatchable(err):
 			return fmt.Errorf("cannot observe undesired %s: %w", referenceTo(d.ObjectID), err)
 		case found != nil && !found.IsTerminating():
-			o.Unverified = append(o.Unverified, found)
+			o.Unproven = append(o.Unproven, found)
 		}
 	}
 	return nil
@@ -158,7 +157,7 @@ func (o *observer) appliedObjects(ctx context.Context) (objects []*unstructured.
 
 // latestIfWatchable is like latest, but returns nil for an object that can no longer be watched,
 // because removing its reference is the remedy for that. A watch that is still syncing is an error.
-func (o *observer) latestIfWatchable(ctx context.Context, ref dependency.Reference) (*render.Observation, error) {
+func (o *observer) latestIfWatchable(ctx context.Context, ref dependency.Reference) (*model.Observation, error) {
 	objects, err := o.client.Host.Depend(ctx, ref)
 	switch {
 	case err == nil:
@@ -173,7 +172,7 @@ func (o *observer) latestIfWatchable(ctx context.Context, ref dependency.Referen
 // forged. A tenant of any namespace can name a cluster-scoped XR as an owner, and functions copy
 // values and even the namespace from observed resources. Such an object is trusted only if this
 // process applied it, or if the pipeline desires the resource there without having received it.
-func (o *observer) observeIfVerified(ctx context.Context, found *render.Observation) error {
+func (o *observer) observeIfVerified(ctx context.Context, found *model.Observation) error {
 	ref := found.Ref
 	if ref.Namespace == o.XR.GetNamespace() {
 		return o.observeOne(ctx, ref)
@@ -183,11 +182,11 @@ func (o *observer) observeIfVerified(ctx context.Context, found *render.Observat
 		return fmt.Errorf("cannot observe composed %s: %w", ref, err)
 	}
 	found.Resource = objects.Resource()
-	desiredThere := slices.ContainsFunc(o.desired, func(res *render.Resource) bool {
+	desiredThere := slices.ContainsFunc(o.desired, func(res *model.Resource) bool {
 		return res.Ref.GVK.GroupKind() == ref.GVK.GroupKind() && res.Ref.Namespace == ref.Namespace && res.Name == found.Name
 	})
 	if !desiredThere && !o.client.Applier.HasApplied(o.client.Request(found.Object, found.Resource)) {
-		o.Unverified = append(o.Unverified, found)
+		o.Unproven = append(o.Unproven, found)
 		return nil
 	}
 	return o.rediscover(ctx, ref, found.Name)
@@ -196,7 +195,7 @@ func (o *observer) observeIfVerified(ctx context.Context, found *render.Observat
 // observeDesired observes an unreferenced object that has the resource's desired name and that an XR
 // has composed, as after a restore or a rename of the XR. The pipeline must receive it before the
 // adoption, or it would generate its passwords again. Any other object with that name is adoptable.
-func (o *observer) observeDesired(ctx context.Context, res *render.Resource) error {
+func (o *observer) observeDesired(ctx context.Context, res *model.Resource) error {
 	if res.Err != nil {
 		return o.checkUnwatched(res)
 	}
@@ -211,7 +210,7 @@ func (o *observer) observeDesired(ctx context.Context, res *render.Resource) err
 	if err := o.client.Existing(&o.State, res.Ref, objects.Resource(), object).CheckProof("use another name"); err != nil {
 		return err
 	}
-	o.Adoptable[render.IdentityOf(res.Ref)] = object
+	o.Adoptable[model.IdentityOf(res.Ref)] = object
 	if object.GetAnnotations()[v1.AnnotationCompositionResourceName] == "" {
 		return nil
 	}
@@ -220,8 +219,8 @@ func (o *observer) observeDesired(ctx context.Context, res *render.Resource) err
 
 // checkUnwatched fails if the XR has lost its references, because the resource's kind may then have objects that
 // functions did not receive. New references would hide those objects from every later search.
-func (o *observer) checkUnwatched(res *render.Resource) error {
-	composed := len(o.Observed) > 0 || o.ConnectionSecret.Object != nil
+func (o *observer) checkUnwatched(res *model.Resource) error {
+	composed := len(o.Composed) > 0 || o.ConnectionSecret.Object != nil
 	if composed && !isUnserved(res.Err) && !o.XR.ResourceRefsAppliedBy(v1.CompositeFieldManager) {
 		return res.Err
 	}
@@ -236,7 +235,7 @@ func (o *observer) rediscover(ctx context.Context, ref dependency.Reference, nam
 // rediscoveredAs returns the resource name for which the object was rediscovered, or "".
 func (o *observer) rediscoveredAs(ref dependency.Reference) string {
 	for _, r := range o.Rediscovered {
-		if render.IdentityOf(r.Ref) == render.IdentityOf(ref) {
+		if model.IdentityOf(r.Ref) == model.IdentityOf(ref) {
 			return r.Name
 		}
 	}

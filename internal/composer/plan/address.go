@@ -5,8 +5,8 @@ package plan
 
 import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -33,10 +33,10 @@ func (p *planner) checkAddresses(updates []model.Overwrite) (a addresses) {
 		case len(verdict.Refused) == 0:
 			a.warnings = append(a.warnings, warnOfIgnored(u, verdict.Ignored)...)
 		case p.Job.XR.IsDeleting():
-			a.warnings = append(a.warnings, pipeline.Warningf(render.ReasonRenameIgnored,
+			a.warnings = append(a.warnings, pipeline.Warningf(identity.ReasonRenameIgnored,
 				"resource %q: the teardown skips the update of the protected %s, which would change its %s", u.Name, u.Ref, verdict.Refused[0].Name))
 		default:
-			a.refusals = append(a.refusals, guard.Refusal(p.Trace, u.Resource, verdict.Refused))
+			a.refusals = append(a.refusals, guard.Refusal(p.Values, u.Resource, verdict.Refused))
 		}
 	}
 	return a
@@ -51,7 +51,7 @@ func (p *planner) guardsAddress(u model.Overwrite) bool {
 func warnOfIgnored(u model.Overwrite, ignored []guard.Change) (warnings []pipeline.Result) {
 	for _, c := range ignored {
 		if c.To != "" {
-			warnings = append(warnings, pipeline.Warningf(render.ReasonRenameIgnored,
+			warnings = append(warnings, pipeline.Warningf(identity.ReasonRenameIgnored,
 				"resource %q: the protected %s keeps the %s %q, which its provider or a user wrote, instead of %q", u.Name, u.Ref, c.Name, c.From, c.To))
 		}
 	}

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -26,17 +26,17 @@ type omission struct {
 	// nodes has the object, followed by those below it. So have the Objects of facts, and the Resources of
 	// the verdict unless facts.Unknown is set.
 	nodes []*model.Node
-	facts deletion.Candidate
-	deletion.Verdict
+	facts model.Candidate
+	model.Verdict
 }
 
-func (o *omission) top() *render.Observation { return o.nodes[0].Observation }
+func (o *omission) top() *model.Observation { return o.nodes[0].Observation }
 
 // decideDeletions decides which of the undesired objects are deleted now, and updates the queue in the memory.
-func (p *planner) decideDeletions(undesired []*render.Observation) (*model.Deletions, []omission) {
+func (p *planner) decideDeletions(undesired []*model.Observation) (*model.Deletions, []omission) {
 	d := &model.Deletions{Facts: p.gatherFacts(undesired), Undesired: p.Delete, Nested: p.nestedWithHolds()}
 	if p.Job.IsPreview() { // A preview decides as if the grace period had passed, and all watches were current.
-		d.Decision, d.SuggestedMoves = deletion.Decide(d.Facts), p.Desired.Draft.SuggestMoves(p.Match)
+		d.Decision, d.SuggestedMoves = hold.Decide(d.Facts), identity.SuggestMoves(p.Desired.Draft, p.Match)
 	} else {
 		d.Decision = p.decideInTime(d.Facts)
 	}
@@ -54,11 +54,11 @@ func (p *planner) decideDeletions(undesired []*render.Observation) (*model.Delet
 }
 
 // decideInTime adds the facts that depend on time to the candidates, and decides. A deletion waits for its grace
-// period, for its entry in the status, and for a confirmation. That costs requests, so it comes last.
-func (p *planner) decideInTime(facts deletion.Input) deletion.Decision {
+// period, for its entry in the status, and for a verification. That costs requests, so it comes last.
+func (p *planner) decideInTime(facts model.DeletionFacts) model.Decision {
 	queue := &p.Memory.Deletions
 	p.addGracePeriods(facts.Candidates)
-	decision := deletion.Decide(facts)
+	decision := hold.Decide(facts)
 	// No crash must hide a deletion from a rollout. A teardown must not depend on a writable status.
 	if unlisted := slices.DeleteFunc(dueOf(facts, decision), p.isListed()); len(unlisted) > 0 && !facts.Teardown {
 		p.wakeIn(minDelay)
@@ -71,7 +71,7 @@ func (p *planner) decideInTime(facts deletion.Input) deletion.Decision {
 		}
 	}
 	if due := dueOf(facts, decision); len(due) > 0 {
-		if confirmed, lag := p.confirm(&queue.Periods, model.Irreversible{Deletions: due}); !confirmed {
+		if verified, lag := p.verify(&queue.GracePeriods, model.Irreversible{Deletions: due}); !verified {
 			return postpone(facts, due, lag)
 		}
 	}
@@ -79,7 +79,7 @@ func (p *planner) decideInTime(facts deletion.Input) deletion.Decision {
 }
 
 // addGracePeriods starts the grace period of each candidate whose omission follows from complete inputs.
-func (p *planner) addGracePeriods(candidates []deletion.Candidate) {
+func (p *planner) addGracePeriods(candidates []model.Candidate) {
 	queue := &p.Memory.Deletions
 	var omitted []types.UID
 	for _, c := range candidates {
@@ -107,7 +107,7 @@ func (p *planner) isListed() func(types.UID) bool {
 	return listed.Has
 }
 
-func dueOf(facts deletion.Input, decision deletion.Decision) (due []types.UID) {
+func dueOf(facts model.DeletionFacts, decision model.Decision) (due []types.UID) {
 	for i, v := range decision.Verdicts {
 		if v.IsDue() {
 			due = append(due, facts.Candidates[i].Objects[0].UID)
@@ -117,18 +117,18 @@ func dueOf(facts deletion.Input, decision deletion.Decision) (due []types.UID) {
 }
 
 // postpone extends the grace periods of the objects in the facts, and decides again. A lag also holds them.
-func postpone(facts deletion.Input, objects []types.UID, lag string) deletion.Decision {
+func postpone(facts model.DeletionFacts, objects []types.UID, lag string) model.Decision {
 	postponed := sets.New(objects...)
 	for i := range facts.Candidates {
 		if c := &facts.Candidates[i]; postponed.Has(c.Objects[0].UID) {
 			c.InGracePeriod, c.Incomplete = true, lag
 		}
 	}
-	return deletion.Decide(facts)
+	return hold.Decide(facts)
 }
 
 func (p *planner) nestedWithHolds() (nested []xr.XR) {
-	for _, o := range p.Observed.Observed {
+	for _, o := range p.Observed.Composed {
 		if xr.Of(o.Object).HasCondition(commonv1.TypeDeletionsHeld) && !slices.Contains(p.Delete, o) {
 			nested = append(nested, xr.Of(o.Object))
 		}
@@ -139,7 +139,7 @@ func (p *planner) nestedWithHolds() (nested []xr.XR) {
 // endsTeardown applies the checks of a deletion to the pipeline run that ends a teardown.
 func (p *planner) endsTeardown(deletions *model.Deletions) (ends bool) {
 	if p.Job.XR.IsDeleting() && !p.Job.IsPreview() && len(p.Apply)+len(p.Delete)+len(p.Observed.Controlled())+len(p.Desired.Pipeline.Withheld) == 0 {
-		ends, deletions.EndDelayed = p.confirm(&p.Memory.Deletions.Periods, model.Irreversible{})
+		ends, deletions.EndDelayed = p.verify(&p.Memory.Deletions.GracePeriods, model.Irreversible{})
 	}
 	return ends
 }

@@ -15,25 +15,24 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
-// gatherFacts returns the input of deletion.Decide, except for the grace periods. The candidates are in the order
+// gatherFacts returns the input of hold.Decide, except for the grace periods. The candidates are in the order
 // of the undesired objects.
-func (p *planner) gatherFacts(undesired []*render.Observation) deletion.Input {
+func (p *planner) gatherFacts(undesired []*model.Observation) model.DeletionFacts {
 	x := p.Job.XR
-	in := deletion.Input{Now: p.Now, Window: p.Job.GracePeriod, Next: xr.Hold{XR: xr.ObjectID{UID: x.GetUID()}}}
+	in := model.DeletionFacts{Now: p.Now, Window: p.Job.GracePeriod, Next: xr.Hold{XR: xr.ObjectID{UID: x.GetUID()}}}
 	if len(undesired) == 0 {
 		return in
 	}
-	in.Teardown, in.Previous, in.Confirmed, in.Remaining = x.IsDeleting(), p.Job.Hold, xr.PruneEntries(x.Unstructured), deletion.Twins{}
+	in.Teardown, in.Previous, in.Confirmed, in.Remaining = x.IsDeleting(), p.Job.Hold, xr.PruneEntries(x.Unstructured), model.Sharers{}
 	in.Next = xr.Hold{ID: p.HoldID, XR: xr.IDOf(x.Unstructured), Composition: p.Job.Revision.Labels[v1.LabelCompositionName]}
 	starts := map[types.UID]time.Time{}
 	for _, d := range x.Records().Deletions {
@@ -56,7 +55,7 @@ func conditionOf(obj *unstructured.Unstructured, conditionType string) commonv1.
 }
 
 // treeOf returns the undesired object and what is below it. A teardown does not look below.
-func (p *planner) treeOf(o *render.Observation) model.Tree {
+func (p *planner) treeOf(o *model.Observation) model.Tree {
 	if tree, ok := p.around.Leaving[o.Object.GetUID()]; ok {
 		return tree
 	}
@@ -71,9 +70,9 @@ func unknown(subject string, err error) string {
 	return fmt.Sprintf("it cannot determine %s: %s", subject, err)
 }
 
-func (p *planner) candidateFor(o *render.Observation) deletion.Candidate {
+func (p *planner) candidateFor(o *model.Observation) model.Candidate {
 	tree := p.treeOf(o)
-	c := deletion.Candidate{
+	c := model.Candidate{
 		Incomplete: p.incompleteFor(o), HeldInBackup: o.Restored && o.IsMarkedHeld(),
 		Unknown: unknown("the resources below a nested XR or claim, all of which stay", tree.Err),
 	}
@@ -88,7 +87,7 @@ func (p *planner) candidateFor(o *render.Observation) deletion.Candidate {
 			held[r.UID] = r.Reason
 		}
 	}
-	if listed := p.Job.Hold.Resource(o.Object.GetUID()); p.Desired.Draft.ChangesKind(o) || listed.Replaced || listed.Reason == xr.HoldReplaced {
+	if listed := p.Job.Hold.Resource(o.Object.GetUID()); identity.ChangesKind(p.Desired.Draft, o) || listed.Replaced || listed.Reason == xr.HoldReplaced {
 		markReplaced(&c.Objects[0], o)
 	}
 	return c
@@ -96,7 +95,7 @@ func (p *planner) candidateFor(o *render.Observation) deletion.Candidate {
 
 // markReplaced holds an object whose resource has changed its kind, because Crossplane keeps it.
 // Its successor may manage the same data, unless it is a built-in kind that has none.
-func markReplaced(facts *deletion.Object, o *render.Observation) {
+func markReplaced(facts *model.ObjectFacts, o *model.Observation) {
 	if facts.Class == protect.Unprotected && protect.IsManaged(o.Object) && !protect.IsObserver(o.Object) {
 		facts.Class = protect.Protected
 	}
@@ -104,12 +103,12 @@ func markReplaced(facts *deletion.Object, o *render.Observation) {
 	facts.Replaced = model.IsCustom(o.Ref) || facts.Class == protect.Protected
 }
 
-func (p *planner) objectFor(n *model.Node) deletion.Object {
-	o := deletion.Object{
+func (p *planner) objectFor(n *model.Node) model.ObjectFacts {
+	o := model.ObjectFacts{
 		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Effect: model.EffectOf(n.Object)},
 		Class:        guard.ClassOf(&p.Job, p.Observed.Rules, n), External: protect.ExternalOf(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
-	o.Retired = o.Class != protect.Protected && xr.IsPausedByHold(n.Object)
+	o.PausedUnprotected = o.Class != protect.Protected && xr.IsPausedByHold(n.Object)
 	if protect.IsManaged(n.Object) {
 		o.ExternalName = guard.ExternalNameOf(n.Object)
 	}
@@ -120,12 +119,12 @@ func (p *planner) objectFor(n *model.Node) deletion.Object {
 }
 
 // incompleteFor returns the reason to doubt that the pipeline's omission of the object is final, or "".
-func (p *planner) incompleteFor(o *render.Observation) string {
+func (p *planner) incompleteFor(o *model.Observation) string {
 	if p.Job.XR.IsReselected() {
 		return fmt.Sprintf("the operator selected Composition %q again after a reference was emptied. To accept that, remove the annotation %s from the XR",
 			p.Job.XR.CompositionRef(), v1.AnnotationReselected)
 	}
-	if i := slices.IndexFunc(p.Apply, func(res *render.Resource) bool { return res.Err != nil }); i >= 0 {
+	if i := slices.IndexFunc(p.Apply, func(res *model.Resource) bool { return res.Err != nil }); i >= 0 {
 		res := p.Apply[i]
 		return fmt.Sprintf("kind %q of %s, which resource %q needs, is not served or cannot be watched. The XR's Synced condition has the cause",
 			res.Ref.GVK.Kind, res.Ref.GVK.GroupVersion(), res.Name)
@@ -141,7 +140,7 @@ func (p *planner) incompleteFor(o *render.Observation) string {
 }
 
 // addRemaining adds the facts about the objects under the root XR that this XR does not delete.
-func (p *planner) addRemaining(in *deletion.Input) {
+func (p *planner) addRemaining(in *model.DeletionFacts) {
 	p.addDesired(in)
 	in.Root, in.Reverted = p.Job.XR.GetUID(), slices.ContainsFunc(p.staying(), p.isReverted)
 	for _, ancestor := range p.around.Ancestors.Objects {
@@ -153,8 +152,8 @@ func (p *planner) addRemaining(in *deletion.Input) {
 	}
 	p.addOmissions(in, p.around.Remaining.Nodes)
 	for _, n := range p.around.Remaining.Nodes {
-		if !p.isRetiredElsewhere(n) {
-			in.Remaining.Add(p.twinFor(n, protect.ExternalOf(n.Object)))
+		if !p.isPausedElsewhere(n) {
+			in.Remaining.Add(p.sharerFor(n, protect.ExternalOf(n.Object)))
 		}
 		// The Ready condition of an XR or claim has an observed generation once it has completed a reconcile.
 		if !n.IsTerminating() && conditionOf(n.Object, commonv1.TypeReady).ObservedGeneration == 0 {
@@ -167,7 +166,7 @@ func (p *planner) addRemaining(in *deletion.Input) {
 }
 
 // addDesired adds the facts about the desired resources, which may not exist yet.
-func (p *planner) addDesired(in *deletion.Input) {
+func (p *planner) addDesired(in *model.DeletionFacts) {
 	// If a nested XR cannot be created, the start of that failure stands for its creation.
 	creation := p.Now
 	if synced := conditionOf(p.Job.XR.Unstructured, commonv1.TypeSynced); synced.Reason == commonv1.ReasonReconcileError {
@@ -178,42 +177,42 @@ func (p *planner) addDesired(in *deletion.Input) {
 		if stored == nil {
 			p.addUncomposed(in, res.Ref, creation)
 		}
-		n := &model.Node{Observation: &render.Observation{Name: res.Name, Ref: res.Ref, Object: res.Object}}
-		in.Remaining.Add(p.twinFor(n, protect.ExternalAfter(stored, res.Object)))
+		n := &model.Node{Observation: &model.Observation{Name: res.Name, Ref: res.Ref, Object: res.Object}}
+		in.Remaining.Add(p.sharerFor(n, protect.ExternalAfter(stored, res.Object)))
 	}
 }
 
-// twinFor also keeps the data that a managed resource of a protected kind only observes.
-func (p *planner) twinFor(n *model.Node, external protect.External) deletion.Twin {
+// sharerFor also keeps the data that a managed resource of a protected kind only observes.
+func (p *planner) sharerFor(n *model.Node, external protect.External) model.Sharer {
 	kept := guard.AddressClassOf(&p.Job, p.Observed.Rules, n) == protect.Protected
-	return deletion.Twin{External: external, Name: xr.IDOf(n.Object).String(), Kept: kept}
+	return model.Sharer{External: external, Name: xr.IDOf(n.Object).String(), Kept: kept}
 }
 
 // addUncomposed adds the object if it is an XR or claim. A preview waits for none.
-func (p *planner) addUncomposed(in *deletion.Input, ref dependency.Reference, createdAt time.Time) {
+func (p *planner) addUncomposed(in *model.DeletionFacts, ref dependency.Reference, createdAt time.Time) {
 	if p.Job.IsPreview() || !model.IsCustom(ref) || !p.around.Definitions.Defines(ref.GVK.GroupKind()) {
 		return
 	}
 	cause := fmt.Sprintf("%s/%s has yet to compose its resources, which may need them. If this persists, check the Synced conditions of both objects", ref.GVK.Kind, ref.Name)
-	in.Uncomposed = append(in.Uncomposed, deletion.Uncomposed{CreatedAt: createdAt, Cause: cause})
+	in.Uncomposed = append(in.Uncomposed, model.Uncomposed{CreatedAt: createdAt, Cause: cause})
 }
 
 // isReverted reports whether an object that is not undesired was held, and has not been detached by a prune.
-func (p *planner) isReverted(o *render.Observation) bool {
+func (p *planner) isReverted(o *model.Observation) bool {
 	isDetached := p.Observed.HasDetached(o.Object) && !p.Observed.Controls(o.Object)
 	return p.Job.Hold.Lists(o.Object.GetUID()) && (!isDetached || p.desiredAs(o) != nil)
 }
 
-// isRetiredElsewhere reports whether another XR holds the object as a retired twin; see deletion.Object.
-func (p *planner) isRetiredElsewhere(n *model.Node) bool {
-	return n.Parent != nil && n.IsMarkedHeld() && xr.Of(n.Parent.Object).OwnHold().Lists(n.Object.GetUID()) && p.objectFor(n).Retired
+// isPausedElsewhere reports whether another XR holds the object and it is model.ObjectFacts.PausedUnprotected.
+func (p *planner) isPausedElsewhere(n *model.Node) bool {
+	return n.Parent != nil && n.IsMarkedHeld() && xr.Of(n.Parent.Object).OwnHold().Lists(n.Object.GetUID()) && p.objectFor(n).PausedUnprotected
 }
 
 // addOmissions adds the grace periods and the protected omissions of the XRs among the nodes. An orphaned
 // resource still counts, so that pruning only its XR deletes no login that another XR holds for it.
-func (p *planner) addOmissions(in *deletion.Input, nodes []*model.Node) {
+func (p *planner) addOmissions(in *model.DeletionFacts, nodes []*model.Node) {
 	for _, n := range nodes {
-		if !render.IsComposite(n.Object) {
+		if !model.IsComposite(n.Object) {
 			continue
 		}
 		x := xr.Of(n.Object)
@@ -229,8 +228,8 @@ func (p *planner) addOmissions(in *deletion.Input, nodes []*model.Node) {
 // addUnknown holds the candidates that may have data until all objects under the root XR can be read. It holds all
 // of them while an XRD has a change that is refused or not yet checked, because a Composition that expects the
 // change reads fields that no XR has.
-func (p *planner) addUnknown(in deletion.Input) {
-	mayHaveData := func(o deletion.Object) bool {
+func (p *planner) addUnknown(in model.DeletionFacts) {
+	mayHaveData := func(o model.ObjectFacts) bool {
 		return o.External.Identity != "" || o.Reason != "" || o.Class == protect.Protected
 	}
 	incomplete, unknownXRD := p.pendingDefinition()
@@ -275,15 +274,15 @@ func (p *planner) pendingDefinition() (incomplete, unknownXRD string) {
 // schemaSources returns the objects whose fields can reach the pipeline: the XR, what it requires or
 // composes, its ancestors, and what those compose.
 func (p *planner) schemaSources() []dependency.Reference {
-	refs := []dependency.Reference{render.ReferenceTo(p.Job.XR.Unstructured), model.ParentRef(p.Job.XR.Unstructured)}
+	refs := []dependency.Reference{model.ReferenceTo(p.Job.XR.Unstructured), model.ParentRef(p.Job.XR.Unstructured)}
 	for _, r := range p.Desired.Pipeline.Requirements {
 		refs = append(refs, r.Reference)
 	}
-	for _, o := range p.Observed.Observed {
+	for _, o := range p.Observed.Composed {
 		refs = append(refs, o.Ref)
 	}
 	for _, ancestor := range p.around.Ancestors.Objects {
-		refs = append(append(refs, model.ParentRef(ancestor.Object)), render.StoredRefs(ancestor.Object)...)
+		refs = append(append(refs, model.ParentRef(ancestor.Object)), model.StoredRefs(ancestor.Object)...)
 	}
 	return refs
 }

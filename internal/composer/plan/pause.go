@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -17,20 +17,20 @@ import (
 // The XR that holds an object pauses it, at any depth. The XR that controls the object resumes it, so a
 // pause also ends if the holder or its status is lost.
 
-// syncTwins keeps held managed resources from enforcing their old spec on a shared external resource.
+// syncSharers keeps held managed resources from enforcing their old spec on a shared external resource.
 // It resumes those that are about to be destroyed, because resumeDeleted would orphan them, and reports
-// whether there was none. A teardown does not look for twins, so it orphans all that is paused.
-func (p *planner) syncTwins(o omission) (steps []model.Step, ready bool) {
+// whether there was none. A teardown does not look for sharers, so it orphans all that is paused.
+func (p *planner) syncSharers(o omission) (steps []model.Step, ready bool) {
 	ready = true
 	for i, n := range o.nodes {
 		switch r := o.Resources[i]; {
 		case xr.IsPausedByHold(n.Object):
 			if o.IsDue() && r.Effect == xr.EffectDestroys && !p.Job.XR.IsDeleting() {
-				steps, ready = append(steps, o.step("pause or resume", n, nil, update(n.Observation, render.PausePatch(false)))), false
+				steps, ready = append(steps, o.step("pause or resume", n, nil, update(n.Observation, identity.PausePatch(false)))), false
 			}
 		case r.SharedWith == "", !o.NeedsConsent, o.IsDue(), xr.Of(n.Object).Paused():
 		case n.Parent == nil || p.Job.XR.OwnHold().Lists(r.UID): // A nested XR resumes what no status lists.
-			steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, render.PausePatch(true))))
+			steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, identity.PausePatch(true))))
 		}
 	}
 	return steps, ready
@@ -39,7 +39,7 @@ func (p *planner) syncTwins(o omission) (steps []model.Step, ready bool) {
 // resumes removes the marks of the objects that are desired again, and ends their pause unless an ancestor
 // holds them.
 func (p *planner) resumes() (steps []model.Step) {
-	for _, o := range p.Observed.Observed {
+	for _, o := range p.Observed.Composed {
 		if !xr.IsPausedByHold(o.Object) && !p.hasMark(o) || slices.Contains(p.Delete, o) {
 			continue
 		}
@@ -50,11 +50,11 @@ func (p *planner) resumes() (steps []model.Step) {
 	return steps
 }
 
-func (p *planner) hasMark(o *render.Observation) bool {
+func (p *planner) hasMark(o *model.Observation) bool {
 	return o.IsMarkedHeld() || p.Observed.HasDetached(o.Object)
 }
 
-func (p *planner) resume(o *render.Observation) ([]model.Write, error) {
+func (p *planner) resume(o *model.Observation) ([]model.Write, error) {
 	desired := p.desiredAs(o)
 	switch {
 	case o.IsTerminating():
@@ -66,30 +66,30 @@ func (p *planner) resume(o *render.Observation) ([]model.Write, error) {
 	case p.isHeldFromAbove(o), p.around.Ancestors.Err != nil:
 		return nil, p.around.Ancestors.Err
 	}
-	writes := []model.Write{{Op: model.ConfirmXR, Object: o}} // Its deletion may have ended the ancestor's hold.
+	writes := []model.Write{{Op: model.VerifyXR, Object: o}} // Its deletion may have ended the ancestor's hold.
 	bound := p.around.Bound[o.Object.GetUID()]
 	for _, x := range bound.Objects { // No XR controls that of a nested claim.
-		if render.Owns(o.Object, x.Object) && xr.IsPausedByHold(x.Object) {
-			writes = append(writes, update(x, render.PausePatch(false)))
+		if model.Owns(o.Object, x.Object) && xr.IsPausedByHold(x.Object) {
+			writes = append(writes, update(x, identity.PausePatch(false)))
 		}
 	}
 	return append(writes, model.Write{Op: model.Resume, Object: o, Desired: desired.Object}), bound.Err
 }
 
 // isHeldFromAbove also reports true during a deletion, which ends the hold but not the need to orphan.
-func (p *planner) isHeldFromAbove(o *render.Observation) bool {
-	return p.Job.XR.IsDeleting() || slices.ContainsFunc(p.around.Ancestors.Objects, func(a *render.Observation) bool {
+func (p *planner) isHeldFromAbove(o *model.Observation) bool {
+	return p.Job.XR.IsDeleting() || slices.ContainsFunc(p.around.Ancestors.Objects, func(a *model.Observation) bool {
 		return xr.Of(a.Object).IsDeleting() || xr.Of(a.Object).OwnHold().Lists(o.Object.GetUID())
 	})
 }
 
 // resumeDeleted lets the controller of a paused object finish its deletion. The same write makes a
-// managed resource orphan its external resource, which belongs to its twin.
-func resumeDeleted(o *render.Observation) []model.Write {
+// managed resource orphan its external resource, which belongs to its sharer.
+func resumeDeleted(o *model.Observation) []model.Write {
 	if !xr.IsPausedByHold(o.Object) {
 		return nil
 	}
-	patch := render.PausePatch(false)
+	patch := identity.PausePatch(false)
 	if spec, _ := protect.OrphanSpec(o.Object); len(spec) > 0 && model.EffectOf(o.Object) == xr.EffectDestroys {
 		patch["spec"] = spec
 	}

@@ -17,16 +17,16 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // Input holds all that a plan depends on. Make does not modify it.
 type Input struct {
-	// Trace has the values of the earlier stages. Its Surroundings and Confirmation are nil until a plan asks for them.
-	*model.Trace
+	// Values has the results of the earlier stages. Its Surroundings and Verification are nil until a plan asks for them.
+	*model.Values
 	Memory model.Memory
 	Now    time.Time
 	// HoldID is a random ID for a new hold.
@@ -36,7 +36,7 @@ type Input struct {
 // A planner derives one plan.
 type planner struct {
 	Input
-	*render.Match
+	*identity.Match
 
 	// around is never nil. wait collects what the parts of the plan wait for.
 	around *model.Surroundings
@@ -46,7 +46,7 @@ type planner struct {
 // Make returns the plan of an XR whose pipeline has completed. It fails if applying the desired state could
 // duplicate a resource, exceed a limit, or change the address of a protected resource.
 func Make(in Input) (model.Plan, error) {
-	match, err := in.Desired.Draft.Match(in.Observed.State)
+	match, err := identity.MatchOf(in.Desired.Draft, in.Observed.State)
 	if err != nil {
 		return model.Plan{Memory: in.Memory}, err
 	}
@@ -82,30 +82,30 @@ func Make(in Input) (model.Plan, error) {
 	return plan, nil
 }
 
-// AsCrossplane returns the writes that Crossplane would make for a trace from run.AsCrossplane. It holds nothing.
-func AsCrossplane(t *model.Trace) model.Plan {
-	p := &planner{Input: Input{Trace: t}, Match: t.Desired.Draft.MatchAsCrossplane(&t.Observed.State), around: &model.Surroundings{}}
+// AsCrossplane returns the writes that Crossplane would make for the values from run.AsCrossplane. It holds nothing.
+func AsCrossplane(v *model.Values) model.Plan {
+	p := &planner{Input: Input{Values: v}, Match: identity.MatchAsCrossplane(v.Desired.Draft, &v.Observed.State), around: &model.Surroundings{}}
 	return model.Plan{Removals: p.deleteAll(p.Delete), References: p.References, Apply: p.Apply, Secret: p.connectionSecret()}
 }
 
 // undesired returns the objects on whose deletion the plan decides, in a stable order.
-func (p *planner) undesired() []*render.Observation {
-	undesired := slices.DeleteFunc(slices.Clone(p.Delete), func(o *render.Observation) bool {
+func (p *planner) undesired() []*model.Observation {
+	undesired := slices.DeleteFunc(slices.Clone(p.Delete), func(o *model.Observation) bool {
 		// In a teardown, an object may manage the data of its successor, which the teardown has yet to save.
-		return o.IsTerminating() || p.Job.XR.IsDeleting() && p.Desired.Draft.DesiresName(o)
+		return o.IsTerminating() || p.Job.XR.IsDeleting() && identity.DesiresName(p.Desired.Draft, o)
 	})
-	slices.SortFunc(undesired, func(a, b *render.Observation) int { return strings.Compare(a.Ref.String(), b.Ref.String()) })
+	slices.SortFunc(undesired, func(a, b *model.Observation) int { return strings.Compare(a.Ref.String(), b.Ref.String()) })
 	return undesired
 }
 
 // staying returns the XR's objects that are neither undesired nor terminating.
-func (p *planner) staying() []*render.Observation {
+func (p *planner) staying() []*model.Observation {
 	leaving := sets.New(p.Delete...)
-	return slices.DeleteFunc(slices.Clone(p.Observed.Observed), func(o *render.Observation) bool { return leaving.Has(o) || o.IsTerminating() })
+	return slices.DeleteFunc(slices.Clone(p.Observed.Composed), func(o *model.Observation) bool { return leaving.Has(o) || o.IsTerminating() })
 }
 
 // needs returns nil if the XR's own objects suffice. A teardown is consent to all deletions, whatever is below them.
-func (p *planner) needs(undesired []*render.Observation, overwrites []model.Overwrite) *model.Needs {
+func (p *planner) needs(undesired []*model.Observation, overwrites []model.Overwrite) *model.Needs {
 	needs := model.Needs{Updates: overwrites}
 	if len(undesired) > 0 && !p.Job.XR.IsDeleting() {
 		needs.Undesired, needs.Staying = undesired, p.staying()
@@ -115,7 +115,7 @@ func (p *planner) needs(undesired []*render.Observation, overwrites []model.Over
 			needs.Usages = append(needs.Usages, o)
 		}
 	}
-	for _, o := range p.Observed.Observed {
+	for _, o := range p.Observed.Composed {
 		if xr.IsPausedByHold(o.Object) && !p.hasMark(o) && !o.IsTerminating() && p.desiredAs(o) != nil {
 			needs.Paused = append(needs.Paused, o)
 		}
@@ -127,9 +127,9 @@ func (p *planner) needs(undesired []*render.Observation, overwrites []model.Over
 }
 
 // desiredAs returns the resource that writes the object, or nil.
-func (p *planner) desiredAs(o *render.Observation) *render.Resource {
+func (p *planner) desiredAs(o *model.Observation) *model.Resource {
 	for _, res := range p.Apply {
-		if render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) {
+		if model.IdentityOf(res.Ref) == model.IdentityOf(o.Ref) {
 			return res
 		}
 	}
@@ -137,9 +137,9 @@ func (p *planner) desiredAs(o *render.Observation) *render.Resource {
 }
 
 // references also records the names of the objects that a hold keeps, for a backup and restore.
-func (p *planner) references(omissions []omission) render.References {
+func (p *planner) references(omissions []omission) model.References {
 	for _, o := range omissions {
-		if top := o.top(); !p.Job.IsPreview() && (o.NeedsConsent || top.Restored) && !o.IsDue() && !p.Desired.Draft.DesiresName(top) {
+		if top := o.top(); !p.Job.IsPreview() && (o.NeedsConsent || top.Restored) && !o.IsDue() && !identity.DesiresName(p.Desired.Draft, top) {
 			p.GeneratedNames[top.Name] = top.Ref.Name
 		}
 	}
@@ -148,10 +148,10 @@ func (p *planner) references(omissions []omission) render.References {
 
 // dependencies leaves out the kinds that are neither served nor desired. The XR may keep such a reference after
 // a restore, but must not track it.
-func (p *planner) dependencies(secret *render.Resource) []dependency.Reference {
+func (p *planner) dependencies(secret *model.Resource) []dependency.Reference {
 	refs := slices.DeleteFunc(p.Dependencies, func(ref dependency.Reference) bool {
 		version, probed := p.Observed.Versions[ref.GVK]
-		return probed && version == "" && !slices.ContainsFunc(p.Apply, func(res *render.Resource) bool { return res.Ref.GVK == ref.GVK })
+		return probed && version == "" && !slices.ContainsFunc(p.Apply, func(res *model.Resource) bool { return res.Ref.GVK == ref.GVK })
 	})
 	if secret != nil && secret.Ref.Namespace != "" {
 		refs = append(refs, secret.Ref)
@@ -163,5 +163,5 @@ func (p *planner) dependencies(secret *render.Resource) []dependency.Reference {
 // because a pipeline with several stages may drop a resource only when its replacement is.
 func (p *planner) endsReselection(deletions *model.Deletions) bool {
 	return p.Job.XR.IsReselected() && len(deletions.Verdicts)+len(p.Desired.Pipeline.Withheld) == 0 && p.Desired.Draft.IsReady() &&
-		!slices.ContainsFunc(p.Apply, func(res *render.Resource) bool { return !res.Ready })
+		!slices.ContainsFunc(p.Apply, func(res *model.Resource) bool { return !res.Ready })
 }

@@ -24,10 +24,10 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -53,7 +53,7 @@ type change struct {
 	// XR and Edit are merged into the XR and into its objects. A user's confirmation is "crosswatch.io/prune: id1".
 	XR   object            `json:"xr"`
 	Edit map[string]object `json:"edit"`
-	// Lag is that of the confirmation, Unreadable the error of reading the tree, and Withheld a missing input.
+	// Lag is that of the verification, Unreadable the error of reading the tree, and Withheld a missing input.
 	Lag        string `json:"lag"`
 	Unreadable string `json:"unreadable"`
 	Withheld   string `json:"withheld"`
@@ -97,7 +97,7 @@ type world struct {
 	t       *testing.T
 	xr      xr.XR
 	objects map[string]*unstructured.Unstructured
-	below   map[string][]*render.Observation
+	below   map[string][]*model.Observation
 	memory  model.Memory
 	now     time.Time
 	holds   int
@@ -113,7 +113,7 @@ func (w *world) must(err error) {
 
 func newWorld(t *testing.T, file string) *world {
 	t.Helper()
-	w := &world{t: t, now: start, objects: map[string]*unstructured.Unstructured{}, below: map[string][]*render.Observation{}}
+	w := &world{t: t, now: start, objects: map[string]*unstructured.Unstructured{}, below: map[string][]*model.Observation{}}
 	text, err := os.ReadFile(file)
 	w.must(errors.Join(err, yaml.UnmarshalStrict(text, &w.story)))
 	w.xr = xr.New(&unstructured.Unstructured{Object: object{
@@ -139,7 +139,7 @@ func (w *world) composed(parent xr.XR, name string, fields object) *unstructured
 		merge(entry, object{"manager": manager, "operation": "Update"})
 	}
 	merge(obj.Object, object{"metadata": object{"managedFields": []any{entry}}})
-	w.must((&render.State{XR: parent}).SetController(obj))
+	w.must((&model.State{XR: parent}).SetController(obj))
 	return obj
 }
 
@@ -152,8 +152,8 @@ func fieldSetOf(value any) object {
 	return set
 }
 
-func observationOf(name string, obj *unstructured.Unstructured) *render.Observation {
-	return &render.Observation{Name: name, Ref: render.ReferenceTo(obj), Object: obj}
+func observationOf(name string, obj *unstructured.Unstructured) *model.Observation {
+	return &model.Observation{Name: name, Ref: model.ReferenceTo(obj), Object: obj}
 }
 
 // merge applies a JSON merge patch.
@@ -174,15 +174,15 @@ func merge(into, patch object) {
 	}
 }
 
-// trace returns the values of the stages before the plan.
-func (w *world) trace(c change) *model.Trace {
-	t := &model.Trace{Job: model.Job{
+// values returns the values of the stages before the plan.
+func (w *world) values(c change) *model.Values {
+	t := &model.Values{Job: model.Job{
 		Settings: model.Settings{Scope: v1.ScopeNamespaced}, XR: w.xr, XRD: &v1.CompositeResourceDefinition{}, Revision: &v1.CompositionRevision{},
 		GracePeriod: gracePeriod, Hold: w.memory.Deletions.Hold(),
 	}}
 	t.Job.Revision.Labels, t.Observed.State = map[string]string{v1.LabelCompositionName: "apps"}, t.Job.State()
 	for _, name := range slices.Sorted(maps.Keys(w.objects)) {
-		t.Observed.Observed = append(t.Observed.Observed, observationOf(name, w.objects[name]))
+		t.Observed.Composed = append(t.Observed.Composed, observationOf(name, w.objects[name]))
 	}
 	t.Observed.ConfigDefaults = model.ConfigDefaults{{Group: "sql.example.org", Version: "v1", Kind: "Database"}: {"name": "default"}}
 	t.Observed.MarkUndesired(t.Job.Hold)
@@ -196,8 +196,8 @@ func (w *world) trace(c change) *model.Trace {
 		t.Desired.Pipeline.Desired.Resources[name] = &fnv1.Resource{Resource: encoded, Ready: fnv1.Ready_READY_TRUE}
 	}
 	var err error
-	t.Desired.Draft, err = render.Render(&t.Observed.State, t.Desired.Pipeline)
-	w.must(errors.Join(err, t.Desired.Draft.Finish()))
+	t.Desired.Draft, err = identity.Render(&t.Observed.State, t.Desired.Pipeline)
+	w.must(errors.Join(err, identity.Finish(t.Desired.Draft)))
 	return t
 }
 
@@ -219,7 +219,7 @@ func (w *world) surroundings(needs *model.Needs, c change) *model.Surroundings {
 	}
 	for _, usage := range needs.Usages {
 		if name := model.UsageObject(usage, "by").Name; w.objects[name] != nil {
-			around.Users[usage.Object.GetUID()] = model.Lookup{Objects: []*render.Observation{observationOf(name, w.objects[name])}}
+			around.Users[usage.Object.GetUID()] = model.Lookup{Objects: []*model.Observation{observationOf(name, w.objects[name])}}
 		}
 	}
 	if c.Unreadable != "" {
@@ -235,12 +235,12 @@ func (w *world) reconcile(c change) {
 		merge(w.objects[name].Object, fields)
 	}
 	fmt.Fprintf(&w.log, "At %s\n", w.now.Sub(start))
-	w.memory.Deletions.Begin(w.xr, deletion.Trigger{}, w.now)
+	w.memory.Deletions.Begin(w.xr, model.Trigger{}, w.now)
 	w.memory.Updates.Begin(w.now)
-	t := w.trace(c)
+	t := w.values(c)
 	for !t.Plan.IsFinal() {
 		var err error
-		t.Plan, err = Make(Input{Trace: t, Memory: w.memory, Now: w.now, HoldID: fmt.Sprint("id", w.holds+1)})
+		t.Plan, err = Make(Input{Values: t, Memory: w.memory, Now: w.now, HoldID: fmt.Sprint("id", w.holds+1)})
 		if errors.Is(err, guard.ErrRefused) {
 			w.printf("refuse: %s", strings.ReplaceAll(err.Error(), "\n", "\n    "))
 			w.memory.Deletions.Interrupt()
@@ -254,8 +254,8 @@ func (w *world) reconcile(c change) {
 			t.Surroundings = w.surroundings(t.Plan.Needs, c)
 		}
 		if due := t.Plan.Irreversible; due != nil {
-			w.printf("confirm %s", slices.Concat(due.Deletions, due.Updates))
-			t.Confirmation = &model.Confirmation{At: w.now, Current: c.Lag == "", Lag: c.Lag}
+			w.printf("verify %s", slices.Concat(due.Deletions, due.Updates))
+			t.Verification = &model.Verification{At: w.now, Current: c.Lag == "", Lag: c.Lag}
 		}
 	}
 	w.print(&t.Plan)
@@ -263,7 +263,7 @@ func (w *world) reconcile(c change) {
 	w.storeFormerNames(t)
 }
 
-func (w *world) storeFormerNames(t *model.Trace) {
+func (w *world) storeFormerNames(t *model.Values) {
 	for _, res := range t.Plan.Apply {
 		names := res.Object.GetAnnotations()[v1.AnnotationFormerResourceNames]
 		if stored := t.Observed.ObservedAt(res.Ref); stored != nil && names != "" {
@@ -275,7 +275,7 @@ func (w *world) storeFormerNames(t *model.Trace) {
 func (w *world) store(p *model.Plan) {
 	maps.DeleteFunc(w.objects, func(_ string, obj *unstructured.Unstructured) bool { return obj.GetDeletionTimestamp() != nil })
 	for _, step := range slices.Concat(p.Removals, p.Resumes) {
-		if step.Wave > 0 && slices.ContainsFunc(p.Removals, func(s model.Step) bool { return s.Wave < step.Wave && s.HeadStart }) {
+		if step.Wave > 0 && slices.ContainsFunc(p.Removals, func(s model.Step) bool { return s.Wave < step.Wave && s.DelaysNextWave }) {
 			continue
 		}
 		for _, write := range step.Writes {
@@ -287,14 +287,14 @@ func (w *world) store(p *model.Plan) {
 			}
 		}
 	}
-	listing, status := deletion.Listing{Stored: w.xr.Records().Deletions, Decision: p.Deletions.Decision}, w.xr.Object["status"].(object)
+	listing, status := hold.Listing{Stored: w.xr.Records().Deletions, Decision: p.Deletions.Decision}, w.xr.Object["status"].(object)
 	for _, obj := range w.objects {
 		listing.Remaining = append(listing.Remaining, obj)
 	}
 	xr.SetRecords(status, xr.Records{Deletions: listing.Deletions()})
-	if hold := p.Deletions.Hold; hold == nil {
+	if held := p.Deletions.Hold; held == nil {
 		xr.SetHolds(status, nil)
-	} else if xr.SetHolds(status, []xr.Hold{*hold}); hold.ID == fmt.Sprint("id", w.holds+1) {
+	} else if xr.SetHolds(status, []xr.Hold{*held}); held.ID == fmt.Sprint("id", w.holds+1) {
 		w.holds++
 	}
 }

@@ -16,8 +16,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -27,7 +27,7 @@ import (
 // detach Secrets. The deletion therefore follows a read of every change, and an interrupted preparation continues
 // where it stopped.
 func (p *planner) prepare(o omission) (steps []model.Step, ready bool) {
-	if steps, ready = p.syncTwins(o); !ready || !o.IsDue() || !o.NeedsConsent {
+	if steps, ready = p.syncSharers(o); !ready || !o.IsDue() || !o.NeedsConsent {
 		return steps, ready
 	}
 	aboveOrphan := o.above(func(r xr.HeldResource) bool { return r.Effect == xr.EffectOrphans })
@@ -69,12 +69,12 @@ func (o *omission) above(matches func(xr.HeldResource) bool) map[*model.Node]boo
 
 // stopPipeline keeps a nested XR or claim from restoring the policies and owner references of its resources.
 // The XR's own report of the pause proves that no reconcile of it is still in progress.
-func stopPipeline(o *render.Observation, destroysData bool) (writes []model.Write, stopped bool, err error) {
+func stopPipeline(o *model.Observation, destroysData bool) (writes []model.Write, stopped bool, err error) {
 	switch x := xr.Of(o.Object); {
 	case x.IsDeleting():
 		return nil, false, errors.New("it is being deleted: wait until it is gone")
 	case !x.Paused():
-		return []model.Write{update(o, render.PausePatch(true))}, false, nil
+		return []model.Write{update(o, identity.PausePatch(true))}, false, nil
 	case conditionOf(o.Object, commonv1.TypeSynced).Reason != commonv1.ReasonReconcilePaused:
 		return nil, false, nil
 	case x.EffectiveDeletionPolicy() != v1.DeletionPipeline:
@@ -90,30 +90,30 @@ func stopPipeline(o *render.Observation, destroysData bool) (writes []model.Writ
 
 // orphan returns the next write that keeps the data of an object. The last one keeps the Secret of a managed
 // resource, which may be the only copy of a generated password. A detached object is absent from the next decision.
-func orphan(o *render.Observation) (model.Write, error) {
+func orphan(o *model.Observation) (model.Write, error) {
 	_, isManaged := protect.OrphanSpec(o.Object)
 	switch orphans := protect.Orphans(o.Object); {
 	case orphans && xr.Of(o.Object).Paused():
 		return model.Write{Op: model.DetachSecret, Object: o}, nil
 	case !orphans && !isManaged:
-		return model.Write{Op: model.Detach, Object: o, Patch: render.DetachPatch(o)}, nil
+		return model.Write{Op: model.Detach, Object: o, Patch: identity.DetachPatch(o)}, nil
 	}
-	patch, err := render.OrphanPatch(o.Object)
+	patch, err := identity.OrphanPatch(o.Object)
 	return model.Write{Op: model.Orphan, Object: o, Patch: patch}, err
 }
 
-// headStart is how long each wave of a prune waits for the managed resources of the previous one. A provider
+// waveDelay is how long each wave of a prune waits for the managed resources of the previous one. A provider
 // cannot delete a grant without its database, but can delete the database's owner only afterwards.
-const headStart = 10 * time.Second
+const waveDelay = 10 * time.Second
 
 // inWaves deletes the due objects. Those of a confirmed hold go in three waves: managed resources and
 // XRs without protected data, those with it, and the other objects, which they may need.
-func (p *planner) inWaves(deletions *model.Deletions, free, confirmed []*render.Observation) []model.Step {
+func (p *planner) inWaves(deletions *model.Deletions, free, confirmed []*model.Observation) []model.Step {
 	steps := p.deleteAll(slices.Concat(free, confirmed, deletions.Terminating()))
 	for i := range steps {
 		step := &steps[i]
 		since := step.Object.Object.GetDeletionTimestamp()
-		step.HeadStart = step.Object.IsMarkedHeld() && protect.IsManaged(step.Object.Object) && (since == nil || p.Now.Sub(since.Time) < headStart)
+		step.DelaysNextWave = step.Object.IsMarkedHeld() && protect.IsManaged(step.Object.Object) && (since == nil || p.Now.Sub(since.Time) < waveDelay)
 		if step.InPrune = slices.Contains(confirmed, step.Object); step.InPrune {
 			step.Wave = waveOf(deletions.Hold, step.Object)
 		}
@@ -122,16 +122,16 @@ func (p *planner) inWaves(deletions *model.Deletions, free, confirmed []*render.
 	return steps
 }
 
-func waveOf(hold *xr.Hold, o *render.Observation) int {
+func waveOf(held *xr.Hold, o *model.Observation) int {
 	isItsData := func(r xr.HeldResource) bool {
 		return cmp.Or(r.Below, r.UID) == o.Object.GetUID() && r.Reason == xr.HoldProtected && r.Effect == xr.EffectDestroys
 	}
 	switch {
-	case !hold.Lists(o.Object.GetUID()), isUsage(o):
+	case !held.Lists(o.Object.GetUID()), isUsage(o):
 		return 0
 	case !needsCredentials(o.Object):
 		return 2
-	case slices.ContainsFunc(hold.Resources, isItsData):
+	case slices.ContainsFunc(held.Resources, isItsData):
 		return 1
 	}
 	return 0
@@ -140,8 +140,8 @@ func waveOf(hold *xr.Hold, o *render.Observation) int {
 // withoutCredentials removes the credentials from the confirmed objects, for as long as a held managed resource
 // exists under the root XR. Nothing else waits that long, because it can block that deletion, as a load balancer
 // does for its network, or the using object of a Usage.
-func (p *planner) withoutCredentials(deletions *model.Deletions, confirmed []*render.Observation) []*render.Observation {
-	isHeld := func(o *render.Observation) bool { return deletions.Hold.Lists(o.Object.GetUID()) }
+func (p *planner) withoutCredentials(deletions *model.Deletions, confirmed []*model.Observation) []*model.Observation {
+	isHeld := func(o *model.Observation) bool { return deletions.Hold.Lists(o.Object.GetUID()) }
 	waits := slices.ContainsFunc(p.around.Referenced, func(n *model.Node) bool { return isBeingPruned(n, deletions.Facts.Confirmed) })
 	using := sets.New[string]()
 	for _, o := range p.Delete {
@@ -149,7 +149,7 @@ func (p *planner) withoutCredentials(deletions *model.Deletions, confirmed []*re
 			using.Insert(usageObject(o, "by"))
 		}
 	}
-	return slices.DeleteFunc(confirmed, func(o *render.Observation) bool {
+	return slices.DeleteFunc(confirmed, func(o *model.Observation) bool {
 		return waits && isHeld(o) && credentialKind.MatchString(o.Ref.GVK.Kind) && !needsCredentials(o.Object) && !using.Has(xr.IDOf(o.Object).String())
 	})
 }
@@ -158,8 +158,8 @@ func (p *planner) withoutCredentials(deletions *model.Deletions, confirmed []*re
 var credentialKind = regexp.MustCompile(`(Secret|ProviderConfig|^ConfigMap|^ServiceAccount|^Namespace)$`)
 
 func needsCredentials(obj *unstructured.Unstructured) bool {
-	_, isClaim := render.BoundXR(obj)
-	return isClaim || render.IsComposite(obj) || protect.IsManaged(obj)
+	_, isClaim := model.BoundXR(obj)
+	return isClaim || model.IsComposite(obj) || protect.IsManaged(obj)
 }
 
 // isBeingPruned reports whether another XR deletes a held object that needs credentials.
@@ -167,6 +167,6 @@ func isBeingPruned(n *model.Node, confirmed []string) bool {
 	if !n.IsMarkedHeld() || !needsCredentials(n.Object) {
 		return false
 	}
-	hold := xr.Of(n.Parent.Object).OwnHold()
-	return n.IsTerminating() || hold.Lists(n.Object.GetUID()) && slices.Contains(confirmed, hold.ID)
+	held := xr.Of(n.Parent.Object).OwnHold()
+	return n.IsTerminating() || held.Lists(n.Object.GetUID()) && slices.Contains(confirmed, held.ID)
 }

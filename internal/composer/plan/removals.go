@@ -13,7 +13,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -22,7 +21,7 @@ import (
 // deletions, and deletes what is due. It deletes no object that a user has confirmed until all of those that are due
 // are prepared.
 func (p *planner) removals(deletions *model.Deletions, omissions []omission) (steps []model.Step) {
-	var free, confirmed []*render.Observation
+	var free, confirmed []*model.Observation
 	if p.Job.IsPreview() {
 		for _, o := range omissions {
 			if o.facts.Incomplete == "" {
@@ -68,7 +67,7 @@ func (p *planner) keep(o omission) []model.Step {
 	case top.Restored && o.facts.Unknown == "" && p.mayAdopt(o):
 		adopted := top.Object.DeepCopy()
 		step.Err = p.Observed.SetController(adopted)
-		step.Writes = []model.Write{{Op: model.ConfirmXR, Object: top}, update(top, model.MetadataPatch("ownerReferences", adopted.GetOwnerReferences()))}
+		step.Writes = []model.Write{{Op: model.VerifyXR, Object: top}, update(top, model.MetadataPatch("ownerReferences", adopted.GetOwnerReferences()))}
 	default:
 		return nil
 	}
@@ -82,11 +81,11 @@ func (p *planner) mayAdopt(o omission) bool {
 	return o.facts.Incomplete == ""
 }
 
-func update(o *render.Observation, patch map[string]any) model.Write {
+func update(o *model.Observation, patch map[string]any) model.Write {
 	return model.Write{Op: model.Update, Object: o, Patch: patch}
 }
 
-func (p *planner) deleteAll(objects []*render.Observation) []model.Step {
+func (p *planner) deleteAll(objects []*model.Observation) []model.Step {
 	steps := make([]model.Step, len(objects))
 	for i, o := range objects {
 		step := &steps[i]
@@ -98,7 +97,7 @@ func (p *planner) deleteAll(objects []*render.Observation) []model.Step {
 }
 
 // deleteWrites deletes an object, and then lets its controller finish that.
-func deleteWrites(job *model.Job, op model.Op, o *render.Observation) []model.Write {
+func deleteWrites(job *model.Job, op model.Op, o *model.Observation) []model.Write {
 	return append([]model.Write{{Op: op, Object: o, Options: deleteOptions(job, o.Object)}}, resumeDeleted(o)...)
 }
 
@@ -130,14 +129,14 @@ func needsDependents(job *model.Job, obj *unstructured.Unstructured) bool {
 	return protect.IsManaged(obj)
 }
 
-func isUsage(o *render.Observation) bool { return protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) }
+func isUsage(o *model.Observation) bool { return protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) }
 
-func isComposedUsage(o *render.Observation) bool {
+func isComposedUsage(o *model.Observation) bool {
 	return isUsage(o) && o.Object.GetLabels()[v1.LabelComposite] != ""
 }
 
 // usageObject returns the object in a Usage's spec.by or spec.of, as "Kind/name".
-func usageObject(usage *render.Observation, side string) string {
+func usageObject(usage *model.Observation, side string) string {
 	ref := model.UsageObject(usage, side)
 	return ref.GVK.Kind + "/" + ref.Name
 }
@@ -145,10 +144,10 @@ func usageObject(usage *render.Observation, side string) string {
 // detachUsage removes the labels that mark an undesired Usage as composed. With them, its deletion
 // waits for its using object. They therefore stay while that object, or one of its controllers, is on its way
 // out too, so that the used object outlives it. Other kinds keep the labels, which saves a write.
-func (p *planner) detachUsage(o *render.Observation) ([]model.Write, error) {
+func (p *planner) detachUsage(o *model.Observation) ([]model.Write, error) {
 	users := p.around.Users[o.Object.GetUID()]
-	isLeaving := func(user *render.Observation) bool {
-		return slices.ContainsFunc(p.Delete, func(o *render.Observation) bool { return o.Object.GetUID() == user.Object.GetUID() })
+	isLeaving := func(user *model.Observation) bool {
+		return slices.ContainsFunc(p.Delete, func(o *model.Observation) bool { return o.Object.GetUID() == user.Object.GetUID() })
 	}
 	if !isComposedUsage(o) || slices.ContainsFunc(users.Objects, isLeaving) {
 		return nil, nil

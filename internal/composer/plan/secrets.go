@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -24,12 +24,12 @@ const ReasonUnpublished = "ConnectionDetailsNotPublished"
 
 // connectionSecret returns the Secret that a LegacyCluster XR publishes, or nil. It has only the keys that the
 // XRD lists, if that lists any.
-func (p *planner) connectionSecret() *render.Resource {
+func (p *planner) connectionSecret() *model.Resource {
 	name := p.Job.XR.ConnectionSecretRef()
 	if p.Job.Scope != v1.ScopeLegacyCluster || name == (types.NamespacedName{}) {
 		return nil
 	}
-	secret := &render.Resource{Name: "connection details", Ref: model.SecretRef(name)}
+	secret := &model.Resource{Name: "connection details", Ref: model.SecretRef(name)}
 	if name.Namespace == "" {
 		secret.Err = errors.New("spec.writeConnectionSecretToRef has no namespace: set one, or set writeConnectionSecretsToNamespace in the Composition")
 		return secret
@@ -78,10 +78,10 @@ func (p *planner) redacted(warnings []pipeline.Result) []pipeline.Result {
 
 // warnOfNewSecrets reports each new managed resource that takes the object's place with another connection Secret.
 // A provider that imports a login and finds no Secret may reset its password, which no revert restores.
-func (p *planner) warnOfNewSecrets(o *render.Observation) (warnings []pipeline.Result) {
+func (p *planner) warnOfNewSecrets(o *model.Observation) (warnings []pipeline.Result) {
 	old, _ := protect.ConnectionSecret(o.Object)
 	for _, res := range p.Apply {
-		replaces := o.HasName(res.Name) && p.Desired.Draft.ChangesKind(o) || protect.ExternalOf(res.Object).MayBe(protect.ExternalOf(o.Object))
+		replaces := identity.HasName(o, res.Name) && identity.ChangesKind(p.Desired.Draft, o) || protect.ExternalOf(res.Object).MayBe(protect.ExternalOf(o.Object))
 		if secret, ok := protect.ConnectionSecret(res.Object); replaces && ok && secret != old && p.Observed.ObservedAt(res.Ref) == nil {
 			warnings = append(warnings, pipeline.Warningf(ReasonUnpublished, "resource %q replaces %s, but has the connection Secret %q instead of %q: "+
 				"copy the Secret first, or the provider may reset its password", res.Name, o.Ref, secret, old))

@@ -11,7 +11,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -54,14 +53,14 @@ func DeleteAll(job *model.Job, observed *model.Observed) model.Plan {
 // Release leaves the resources of a deleting XR to the garbage collector. Under foreground propagation it deletes
 // the guarded resources instead, because the garbage collector backs off for many minutes after denials.
 func Release(job *model.Job, observed *model.Observed) model.Plan {
-	plan := deleting(job, observed, slices.DeleteFunc(observed.Controlled(), func(o *render.Observation) bool {
+	plan := deleting(job, observed, slices.DeleteFunc(observed.Controlled(), func(o *model.Observation) bool {
 		return !job.XR.HasFinalizer(metav1.FinalizerDeleteDependents) || !xr.IsGuardedBy(o.Object, job.XR)
 	}))
 	plan.EndsTeardown = true
 	return plan
 }
 
-func deleting(job *model.Job, observed *model.Observed, objects []*render.Observation) (plan model.Plan) {
+func deleting(job *model.Job, observed *model.Observed, objects []*model.Observation) (plan model.Plan) {
 	for _, o := range observed.Found {
 		plan.Dependencies = append(plan.Dependencies, o.Ref)
 	}
@@ -75,7 +74,7 @@ func deleting(job *model.Job, observed *model.Observed, objects []*render.Observ
 
 // DeletePaused deletes the resources of a deleting XR that a hold has paused. The garbage collector
 // alone would leave them terminating forever.
-func DeletePaused(job *model.Job, paused []*render.Observation) (plan model.Plan) {
+func DeletePaused(job *model.Job, paused []*model.Observation) (plan model.Plan) {
 	for _, o := range paused {
 		plan.Removals = append(plan.Removals, model.Step{Object: o, Writes: deleteWrites(job, model.Release, o), Failure: "cannot delete the paused " + o.Ref.String()})
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // After a destructive update, deleting a managed resource would destroy the external resource that
-// it would orphan now. It is confirmed like a deletion. Until then, no part of it is applied.
+// it would orphan now. It is verified like a deletion. Until then, no part of it is applied.
 
 // overwrites returns the planned updates of objects that may be managed resources.
 func (p *planner) overwrites() []model.Overwrite {
@@ -57,7 +57,7 @@ func (p *planner) decideUpdates(overwrites []model.Overwrite) map[types.UID]erro
 	if len(due) == 0 {
 		return verdicts
 	}
-	if confirmed, _ := p.confirm(periods, model.Irreversible{Updates: due}); confirmed {
+	if verified, _ := p.verify(periods, model.Irreversible{Updates: due}); verified {
 		for _, uid := range due {
 			verdicts[uid] = nil
 		}

@@ -21,8 +21,9 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -40,7 +41,7 @@ const (
 // previous holds the conditions that the last reconcile set.
 func (w *writer) conditions(ctx context.Context, previous []commonv1.Condition) []commonv1.Condition {
 	x, generation := &w.client.XR, w.reconciledGeneration()
-	synced, ready := syncedCondition(w.Failure, generation), readyCondition(previous, w.Trace, generation)
+	synced, ready := syncedCondition(w.Failure, generation), readyCondition(previous, w.Values, generation)
 	if w.Failure == nil {
 		synced.Message = IgnoredCompositionRef(w.Selection)
 	}
@@ -48,7 +49,7 @@ func (w *writer) conditions(ctx context.Context, previous []commonv1.Condition) 
 	slices.SortFunc(conditions, func(a, b commonv1.Condition) int { return strings.Compare(a.Type, b.Type) })
 	conditions = append(conditions, w.Responsive)
 	// Each of these is present only while it needs attention; see isSafeguardCondition.
-	for _, c := range []*commonv1.Condition{heldCondition(previous, w.Trace), w.claimMissingCondition(ctx)} {
+	for _, c := range []*commonv1.Condition{heldCondition(previous, w.Values), w.claimMissingCondition(ctx)} {
 		if c != nil && (!x.Before.IsDeleting() || x.Latest.EffectiveDeletionPolicy() == v1.DeletionPipeline) {
 			conditions = append(conditions, *c)
 		}
@@ -123,38 +124,38 @@ func IgnoredCompositionRef(s model.Selection) string {
 // readyCondition uses the readiness that the pipeline set on the XR, or else the readiness of the
 // composed resources. An incomplete reconcile leaves the condition unchanged. So does a failed
 // apply for a ready XR, because its parent may desire other resources only while it is ready.
-func readyCondition(previous []commonv1.Condition, t *model.Trace, generation int64) commonv1.Condition {
+func readyCondition(previous []commonv1.Condition, v *model.Values, generation int64) commonv1.Condition {
 	last := findCondition(previous, commonv1.TypeReady)
 	// As in Crossplane, an invalid resource does not keep the condition from being updated.
-	applyFailed := slices.ContainsFunc(t.Results.Resources, func(r model.Applied) bool { return r.Err != nil && !apierrors.IsInvalid(r.Err) })
+	applyFailed := slices.ContainsFunc(v.Results.Resources, func(r model.Applied) bool { return r.Err != nil && !apierrors.IsInvalid(r.Err) })
 	switch {
-	case last != nil && (!t.Results.Complete || applyFailed && last.Status == corev1.ConditionTrue):
+	case last != nil && (!v.Results.Complete || applyFailed && last.Status == corev1.ConditionTrue):
 		return *last
-	case !t.Results.Complete:
+	case !v.Results.Complete:
 		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "Nothing has been composed yet.")
 	}
 	var unready []string
-	for _, r := range t.Results.Resources {
+	for _, r := range v.Results.Resources {
 		if !r.Ready {
 			unready = append(unready, r.Name)
 		}
 	}
 	slices.Sort(unready)
-	return explainTerminating(render.ReadyCondition(t.Desired.Status.Ready, joinNames(unready)).WithObservedGeneration(generation), t)
+	return explainTerminating(identity.ReadyCondition(v.Desired.Status.Ready, joinNames(unready)).WithObservedGeneration(generation), v)
 }
 
 // explainTerminating reports the desired resources that are being deleted, which no revert can stop. The
 // status stays as the pipeline decided it.
-func explainTerminating(ready commonv1.Condition, t *model.Trace) commonv1.Condition {
+func explainTerminating(ready commonv1.Condition, v *model.Values) commonv1.Condition {
 	var names []string
 	var remedy string
-	for _, r := range t.Results.Resources {
+	for _, r := range v.Results.Resources {
 		if r.Object == nil || r.Object.GetDeletionTimestamp() == nil {
 			continue
 		}
 		names = append(names, fmt.Sprintf("%s (resource %q)", xr.IDOf(r.Object), r.Name))
 		if spec, _ := protect.OrphanSpec(r.Object); remedy == "" && len(spec) > 0 && !protect.Orphans(r.Object) {
-			remedy = " To save the external resource of a managed resource, note its external name for an import, and orphan it now: `" + rescueCommand(r, spec, t) + "`."
+			remedy = " To save the external resource of a managed resource, note its external name for an import, and orphan it now: `" + rescueCommand(r, spec, v) + "`."
 		}
 	}
 	if len(names) == 0 {
@@ -168,14 +169,14 @@ func explainTerminating(ready commonv1.Condition, t *model.Trace) commonv1.Condi
 
 // rescueCommand first detaches the connection Secret, if that has data. The garbage collector would delete it with
 // the managed resource, and a provider publishes a generated password only once.
-func rescueCommand(r model.Applied, spec map[string]any, t *model.Trace) string {
+func rescueCommand(r model.Applied, spec map[string]any, v *model.Values) string {
 	body, _ := json.Marshal(map[string]any{"spec": spec}) //nolint:errchkjson // The values are strings.
 	command := fmt.Sprintf("kubectl patch %s --type=merge -p '%s'", model.KubectlTarget(r.Ref), body)
 	secret, _ := protect.ConnectionSecret(r.Object)
-	hasDetails := func(o *render.Observation) bool {
+	hasDetails := func(o *model.Observation) bool {
 		return o.Object.GetUID() == r.Object.GetUID() && len(o.ConnectionDetails) > 0
 	}
-	if secret.Name == "" || !slices.ContainsFunc(t.Observed.Observed, hasDetails) {
+	if secret.Name == "" || !slices.ContainsFunc(v.Observed.Composed, hasDetails) {
 		return command
 	}
 	return fmt.Sprintf(`kubectl patch secret/%s -n %s --type=merge -p '{"metadata":{"ownerReferences":null}}' && %s`, secret.Name, secret.Namespace, command)
@@ -209,11 +210,11 @@ func releaseHint(x *cluster.XR) string {
 }
 
 // ExplainTeardown adds the way out to the failure of a teardown, which may be nil.
-func ExplainTeardown(x *cluster.XR, t *model.Trace, failure error) error {
+func ExplainTeardown(x *cluster.XR, v *model.Values, failure error) error {
 	if failure == nil || apierror.IsWatchStarting(failure) {
 		return failure
 	}
-	if slices.ContainsFunc(t.Results.Resources, func(r model.Applied) bool { return apierrors.HasStatusCause(r.Err, corev1.NamespaceTerminatingCause) }) {
+	if slices.ContainsFunc(v.Results.Resources, func(r model.Applied) bool { return apierrors.HasStatusCause(r.Err, corev1.NamespaceTerminatingCause) }) {
 		failure = fmt.Errorf("the teardown cannot create resources in a namespace that is being deleted, so save any data by hand: %w", failure)
 	}
 	return fmt.Errorf("%w. %s", failure, releaseHint(x))
@@ -221,12 +222,12 @@ func ExplainTeardown(x *cluster.XR, t *model.Trace, failure error) error {
 
 // heldCondition reports the XR's own held deletions, followed by those of the XRs below it. It returns nil
 // if there are none. An incomplete pipeline leaves the condition unchanged.
-func heldCondition(previous []commonv1.Condition, t *model.Trace) *commonv1.Condition {
-	d := t.Plan.Deletions
+func heldCondition(previous []commonv1.Condition, v *model.Values) *commonv1.Condition {
+	d := v.Plan.Deletions
 	if d == nil {
 		return findCondition(previous, commonv1.TypeDeletionsHeld)
 	}
-	reason, messages := d.Reason(), holdCauses(t)
+	reason, messages := hold.Reason(d.Decision), holdCauses(v)
 	if d.EndDelayed != "" {
 		messages = append(messages, "The deletion of the XR waits because "+d.EndDelayed)
 	}
@@ -234,7 +235,7 @@ func heldCondition(previous []commonv1.Condition, t *model.Trace) *commonv1.Cond
 		reason = cmp.Or(reason, commonv1.ReasonInputsIncomplete)
 	}
 	if d.Hold != nil {
-		messages = slices.Concat([]string{d.Instructions()}, d.Unmoved, messages)
+		messages = slices.Concat([]string{hold.Instructions(d.Decision)}, d.Unmoved, messages)
 	}
 	for _, nested := range d.Nested {
 		c := findCondition(nested.Conditions(), commonv1.TypeDeletionsHeld)
@@ -248,11 +249,11 @@ func heldCondition(previous []commonv1.Condition, t *model.Trace) *commonv1.Cond
 
 // holdCauses explains the holds that no confirmation ends. It reports withheld matches even if no
 // resource is undesired.
-func holdCauses(t *model.Trace) (messages []string) {
-	if withheld := t.Desired.Pipeline.Withheld; len(withheld) > 0 {
+func holdCauses(v *model.Values) (messages []string) {
+	if withheld := v.Desired.Pipeline.Withheld; len(withheld) > 0 {
 		messages = append(messages, "The XR deletes no composed resource while a function lacks its input: "+strings.Join(withheld, "; "))
 	}
-	return append(messages, t.Plan.Deletions.Causes()...)
+	return append(messages, hold.Causes(v.Plan.Deletions.Decision)...)
 }
 
 // claimMissingCondition returns the ClaimMissing condition, or nil. Such an XR is only reported,

@@ -18,7 +18,6 @@ import (
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
@@ -81,7 +80,7 @@ func TestReady(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := readyCondition(tc.previous, &model.Trace{Results: tc.out, Desired: model.Desired{Status: render.Status{Ready: tc.ready}}}, 7)
+			got := readyCondition(tc.previous, &model.Values{Results: tc.out, Desired: model.Desired{Status: model.Status{Ready: tc.ready}}}, 7)
 			if got.Reason != tc.want || !strings.Contains(got.Message, tc.wantMessage) {
 				t.Errorf("%s Got %+v", tc.reason, got)
 			}

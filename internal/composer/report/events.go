@@ -19,7 +19,6 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -44,19 +43,19 @@ func (r *Reporter) event(x *cluster.XR, eventType, reason, note string) {
 
 // Changes reports the deletions and adoptions of a reconcile. They are not repeated, so they must be reported even
 // if the reconcile ends without a status.
-func (r *Reporter) Changes(ctx context.Context, x *cluster.XR, t *model.Trace) {
-	queue := &t.Plan.Memory.Deletions
-	if d := t.Plan.Deletions; d != nil && len(d.Scheduled) > 0 {
+func (r *Reporter) Changes(ctx context.Context, x *cluster.XR, v *model.Values) {
+	queue := &v.Plan.Memory.Deletions
+	if d := v.Plan.Deletions; d != nil && len(d.Scheduled) > 0 {
 		trigger, scheduled := queue.Get(d.Scheduled[len(d.Scheduled)-1].Object.GetUID()).Trigger, make([]string, len(d.Scheduled))
 		for i, o := range d.Scheduled {
 			scheduled[i] = o.Ref.String()
 		}
-		log.FromContext(ctx).Info("Scheduled the deletion of composed resources", "objects", scheduled, "gracePeriod", t.Job.GracePeriod.String(), "trigger", trigger.Log)
+		log.FromContext(ctx).Info("Scheduled the deletion of composed resources", "objects", scheduled, "gracePeriod", v.Job.GracePeriod.String(), "trigger", trigger.Log)
 		r.event(x, corev1.EventTypeNormal, ReasonDeletionScheduled,
-			fmt.Sprintf("Resources are no longer desired because of %s, and are due for deletion in %s: %s", trigger.Event, t.Job.GracePeriod, joinNames(scheduled)))
+			fmt.Sprintf("Resources are no longer desired because of %s, and are due for deletion in %s: %s", trigger.Event, v.Job.GracePeriod, joinNames(scheduled)))
 	}
-	for _, o := range t.Results.Deleted {
-		trigger := cmp.Or(queue.Get(o.Object.GetUID()).Trigger, deletion.XRDeleted)
+	for _, o := range v.Results.Deleted {
+		trigger := cmp.Or(queue.Get(o.Object.GetUID()).Trigger, model.XRDeleted)
 		log.FromContext(ctx).Info("Deleted a composed resource", "resource", o.Name, "object", o.Ref.String(), "trigger", trigger.Log)
 		note := fmt.Sprintf("Deleted %s (resource %q), which is no longer desired because of %s", o.Ref, o.Name, trigger.Event)
 		if protect.Orphans(o.Object) {
@@ -64,10 +63,10 @@ func (r *Reporter) Changes(ctx context.Context, x *cluster.XR, t *model.Trace) {
 		}
 		r.event(x, corev1.EventTypeNormal, ReasonResourceDeleted, note)
 	}
-	for _, message := range t.Results.Abandoned {
+	for _, message := range v.Results.Abandoned {
 		r.event(x, corev1.EventTypeWarning, ReasonExternalNameChanged, message)
 	}
-	for _, ref := range t.Results.Adopted {
+	for _, ref := range v.Results.Adopted {
 		log.FromContext(ctx).Info("Adopted an existing object", "object", ref.String())
 		r.event(x, corev1.EventTypeWarning, ReasonResourceAdopted,
 			fmt.Sprintf("Adopted the existing %s, which has the name of a desired resource. It will be deleted with the XR.", ref))

@@ -15,10 +15,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // An Outcome describes how a reconcile ended. It is decided once, and determines the history, the
@@ -169,12 +169,12 @@ func IsOnlyWatchErrors(err error) bool {
 const inUseRetryDelay = time.Minute
 
 // Deadline returns when a deletion or a destructive update must be planned again, or the zero time.
-func Deadline(t *model.Trace, now time.Time) time.Time {
-	deadline := t.Plan.Wake
-	if t.Results.Postponed {
+func Deadline(v *model.Values, now time.Time) time.Time {
+	deadline := v.Plan.Wake
+	if v.Results.Postponed {
 		deadline = earliest(deadline, now.Add(model.RetryDelay))
 	}
-	if t.Results.InUse {
+	if v.Results.InUse {
 		deadline = earliest(deadline, now.Add(inUseRetryDelay))
 	}
 	return deadline

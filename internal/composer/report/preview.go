@@ -21,11 +21,11 @@ import (
 
 // DryRun applies the status that the pipeline desires in a preview. The fields that the operator sets
 // keep their values, because they depend on the time and on other controllers.
-func DryRun(ctx context.Context, c *cluster.Client, t *model.Trace) error {
+func DryRun(ctx context.Context, c *cluster.Client, v *model.Values) error {
 	owned, status := c.XR.OwnedStatus(), map[string]any{}
-	maps.Copy(status, t.Desired.Status.Fields)
+	maps.Copy(status, v.Desired.Status.Fields)
 	kept := []string{"conditions", "claimConditionTypes", "lastHandledReconcileAt", xr.FieldDeletionHolds, xr.FieldRecords, connectionDetails}
-	if !xcrd.DefinesObservedGeneration(t.Job.XRD) {
+	if !xcrd.DefinesObservedGeneration(v.Job.XRD) {
 		delete(status, xr.FieldObservedGeneration)
 		kept = append(kept, xr.FieldObservedGeneration)
 	}
@@ -35,28 +35,28 @@ func DryRun(ctx context.Context, c *cluster.Client, t *model.Trace) error {
 		}
 	}
 	if _, err := c.XR.ApplyStatus(ctx, status); err != nil {
-		return fmt.Errorf("cannot write the status that the pipeline desires: %w", t.Desired.Pipeline.Secrets.Error(err))
+		return fmt.Errorf("cannot write the status that the pipeline desires: %w", v.Desired.Pipeline.Secrets.Error(err))
 	}
 	return nil
 }
 
 // ChangesConditions reports whether a complete reconcile would change the status of Ready, or of a function's
 // condition. A revision can make an XR unready without changing any resource.
-func ChangesConditions(before xr.XR, t *model.Trace) bool {
+func ChangesConditions(before xr.XR, v *model.Values) bool {
 	stored := commonv1.ConditionedStatus{Conditions: before.Conditions()}
 	differs := func(c commonv1.Condition) bool { return stored.GetCondition(c.Type).Status != c.Status }
-	return differs(readyCondition(stored.Conditions, t, 0)) || slices.ContainsFunc(t.Desired.Status.Conditions, differs)
+	return differs(readyCondition(stored.Conditions, v, 0)) || slices.ContainsFunc(v.Desired.Status.Conditions, differs)
 }
 
 // Warnings returns what a reconcile would report in warning events and safeguard conditions. It omits
 // abandoned and invalid resources, which a preview reports as losses and errors.
-func Warnings(t *model.Trace) []string {
-	warnings, deletions := slices.Clone(t.Results.Notes), t.Plan.Deletions
+func Warnings(v *model.Values) []string {
+	warnings, deletions := slices.Clone(v.Results.Notes), v.Plan.Deletions
 	if deletions != nil && len(deletions.SuggestedMoves) > 0 {
 		moves, _ := json.Marshal(deletions.SuggestedMoves) //nolint:errchkjson // The values are strings.
 		warnings = append(warnings, fmt.Sprintf("if resources were renamed, keep their objects by annotating the Composition with %s: '%s'", v1.AnnotationMoved, moves))
 	}
-	for _, result := range t.Messages() {
+	for _, result := range v.Messages() {
 		repeatsError := result.Step == "" && result.Reason == model.ReasonInvalidResource
 		if result.Severity != pipeline.Normal && !repeatsError {
 			warnings = append(warnings, result.Note())
@@ -65,5 +65,5 @@ func Warnings(t *model.Trace) []string {
 	if deletions == nil {
 		return warnings
 	}
-	return append(warnings, holdCauses(t)...)
+	return append(warnings, holdCauses(v)...)
 }

@@ -26,9 +26,9 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
@@ -48,7 +48,7 @@ type Reporter struct {
 
 // Input is one reconcile.
 type Input struct {
-	*model.Trace
+	*model.Values
 	// Failure is the error of the earlier stages. Unreadable is true if the XR exceeds the limits for decoding it.
 	Failure    error
 	Unreadable bool
@@ -92,7 +92,7 @@ type draft struct {
 
 // Status writes the status that the pipeline desires and all conditions in one request, and records the events of
 // what changed. If the API server rejects that status, it keeps the previous one, reports the rejection in Synced,
-// and marks the results in the trace as incomplete.
+// and marks the results in the values as incomplete.
 func (r *Reporter) Status(ctx context.Context, c *cluster.Client, in Input, m *Memory) Outcome {
 	w := &writer{Reporter: r, Input: in, client: c, memory: m}
 	d := w.desiredStatus(ctx)
@@ -205,7 +205,7 @@ func (w *writer) desiredStatus(ctx context.Context) draft {
 	}
 	if legacy { // Like the conditions themselves, the types that earlier reconciles listed are kept.
 		listed, _, _ := unstructured.NestedStringSlice(x.Object, "status", "claimConditionTypes")
-		render.AddClaimConditionTypes(fields, append(listed, w.Desired.Pipeline.ClaimConditionTypes...))
+		identity.AddClaimConditionTypes(fields, append(listed, w.Desired.Pipeline.ClaimConditionTypes...))
 	}
 	d := draft{fields: fields, conditions: w.conditions(ctx, previous)}
 	healthy, progress, expires := w.assessHealth(d.conditions)
@@ -275,7 +275,7 @@ func (w *writer) records(healthy commonv1.Condition) xr.Records {
 	if w.Plan.Deletions == nil {
 		return r
 	}
-	l := deletion.Listing{Stored: r.Deletions, Decision: w.Plan.Deletions.Decision, GracePeriod: w.Job.GracePeriod}
+	l := hold.Listing{Stored: r.Deletions, Decision: w.Plan.Deletions.Decision, GracePeriod: w.Job.GracePeriod}
 	for _, o := range w.Observed.Own() {
 		if !o.IsTerminating() && !w.Results.HasDeleted(o) {
 			l.Remaining = append(l.Remaining, o.Object)
@@ -297,9 +297,9 @@ func (w *writer) holds() (holds []xr.Hold) {
 	}
 	listed := 0
 	for _, nested := range w.Plan.Deletions.Nested {
-		for _, hold := range nested.Holds() {
-			if listed += len(hold.Resources); listed <= deletion.MaxListed {
-				holds = append(holds, hold)
+		for _, held := range nested.Holds() {
+			if listed += len(held.Resources); listed <= hold.MaxListed {
+				holds = append(holds, held)
 			}
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -31,14 +31,14 @@ type Environment interface {
 // Pipeline runs the revision's pipeline, several times if objects have moved to other resource names. It also
 // returns a copy of the state, with the names under which the last run observed the objects. A function's fatal
 // result is a *pipeline.FatalError.
-func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevision, state render.State) (render.State, model.Desired, error) {
+func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevision, state model.State) (model.State, model.Desired, error) {
 	var desired model.Desired
 	moves, err := xr.ParseMoves(revision.Annotations)
 	if err != nil {
 		return state, desired, fmt.Errorf("cannot use CompositionRevision %q: %w", revision.Name, err)
 	}
-	state.Observed = clone(state.Observed)
-	for naming, done := render.NewNaming(&state, moves), false; !done && err == nil; {
+	state.Composed = clone(state.Composed)
+	for naming, done := identity.NewNaming(&state, moves), false; !done && err == nil; {
 		var observed *fnv1.State
 		if observed, err = naming.Observed(); err == nil {
 			rejected := desired.Pipeline
@@ -50,26 +50,26 @@ func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevi
 	if desired.Status.Conditions = desired.Pipeline.Conditions; err != nil {
 		return state, desired, err
 	}
-	desired.Draft, err = render.Render(&state, desired.Pipeline)
+	desired.Draft, err = identity.Render(&state, desired.Pipeline)
 	if desired.Status = desired.Draft.Status; err == nil {
 		err = resolveScopes(ctx, env, &state, desired.Draft.Resources)
 	}
 	if err == nil {
-		err = desired.Draft.Finish()
+		err = identity.Finish(desired.Draft)
 	}
 	return state, desired, err
 }
 
 // AsCrossplane runs the revision's pipeline once, on the state that Crossplane would observe.
-func AsCrossplane(ctx context.Context, env Environment, revision *v1.CompositionRevision, state render.State) (desired model.Desired, _ error) {
-	observed, err := state.ObservedByCrossplane()
+func AsCrossplane(ctx context.Context, env Environment, revision *v1.CompositionRevision, state model.State) (desired model.Desired, _ error) {
+	observed, err := identity.ObservedByCrossplane(&state)
 	if err != nil {
 		return desired, err
 	}
 	if desired.Pipeline, err = env.Run(ctx, revision.Spec.Pipeline, observed); err != nil {
 		return desired, err
 	}
-	desired.Draft, err = render.AsCrossplane(&state, desired.Pipeline)
+	desired.Draft, err = identity.AsCrossplane(&state, desired.Pipeline)
 	if desired.Status = desired.Draft.Status; err != nil {
 		return desired, err
 	}
@@ -80,8 +80,8 @@ func AsCrossplane(ctx context.Context, env Environment, revision *v1.Composition
 	return desired, ctx.Err()
 }
 
-func clone(observed []*render.Observation) []*render.Observation {
-	copies := make([]*render.Observation, len(observed))
+func clone(observed []*model.Observation) []*model.Observation {
+	copies := make([]*model.Observation, len(observed))
 	for i, o := range observed {
 		copies[i] = new(*o)
 	}
@@ -91,7 +91,7 @@ func clone(observed []*render.Observation) []*render.Observation {
 // resolveScopes fails if the XR is not allowed to compose one of the resources. A failed watch
 // affects only that resource. The exception is a watch that is still starting: it will enqueue the
 // XR, and a worker must not wait for more than one.
-func resolveScopes(ctx context.Context, env Environment, state *render.State, resources []*render.Resource) error {
+func resolveScopes(ctx context.Context, env Environment, state *model.State, resources []*model.Resource) error {
 	var invalid []error
 	for _, res := range resources {
 		namespaced, err := env.Watch(ctx, res.Ref)

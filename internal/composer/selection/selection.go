@@ -18,11 +18,10 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 // Input is an XR that needs a revision.
@@ -139,8 +138,8 @@ func checkMove(ctx context.Context, cache client.Reader, x xr.XR, s model.Select
 	if !followsNewest || !isLost {
 		return nil
 	}
-	hash, err := contenthash.Of(composition)
-	if err != nil || to.Labels[v1.LabelCompositionHash] == contenthash.Label(hash) {
+	hash, err := revision.Hash(composition)
+	if err != nil || to.Labels[v1.LabelCompositionHash] == revision.HashLabel(hash) {
 		return err
 	}
 	return fmt.Errorf("cannot find revision %q of Composition %q: restore it, or remove compositionRevisionRef from the XR "+

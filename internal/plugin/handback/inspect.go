@@ -19,9 +19,9 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -101,11 +101,11 @@ func (in *inspection) load(ctx context.Context) error {
 	}
 	in.hashes = map[string]string{}
 	for i := range in.compositions {
-		hash, err := contenthash.Of(&in.compositions[i])
+		hash, err := revision.Hash(&in.compositions[i])
 		if err != nil {
 			return err
 		}
-		in.hashes[in.compositions[i].Name] = contenthash.Label(hash)
+		in.hashes[in.compositions[i].Name] = revision.HashLabel(hash)
 	}
 	return errors.Join(errs[:]...)
 }

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -103,8 +103,8 @@ func newForest(objects []object) forest {
 	for _, o := range objects {
 		if owner := metav1.GetControllerOf(o); owner != nil {
 			f[owner.UID] = append(f[owner.UID], o)
-		} else if claim := render.ReferenceIn(o.Unstructured, "claimRef"); claim.Name != "" {
-			f[render.IdentityOf(claim)] = append(f[render.IdentityOf(claim)], o)
+		} else if claim := model.ReferenceIn(o.Unstructured, "claimRef"); claim.Name != "" {
+			f[model.IdentityOf(claim)] = append(f[model.IdentityOf(claim)], o)
 		}
 	}
 	return f
@@ -114,7 +114,7 @@ func newForest(objects []object) forest {
 func (f forest) tree(top object) []object {
 	tree := []object{top}
 	for i := 0; i < len(tree); i++ {
-		for _, o := range slices.Concat(f[tree[i].GetUID()], f[render.IdentityOf(render.ReferenceTo(tree[i].Unstructured))]) {
+		for _, o := range slices.Concat(f[tree[i].GetUID()], f[model.IdentityOf(model.ReferenceTo(tree[i].Unstructured))]) {
 			if o.GetUID() != top.GetUID() { // Each object has one owner, so a cycle passes through top.
 				tree = append(tree, o)
 			}

@@ -17,9 +17,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
 const (

@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -188,7 +188,7 @@ func (env *Env) Revision() string {
 	env.T.Helper()
 	c := &v1.Composition{}
 	env.Must(env.Client.Get(env.T.Context(), client.ObjectKey{Name: env.Namespace}, c))
-	hash, err := contenthash.Of(c)
+	hash, err := revision.Hash(c)
 	env.Must(err)
 	return c.Name + "-" + hash[:7]
 }

@@ -1,4 +1,4 @@
-# A teardown is consent to delete protected data, but each deletion and its end need a confirmation.
+# A teardown is consent to delete protected data, but each deletion and its end need a verification.
 observed:
   db: {apiVersion: sql.example.org/v1, kind: Database, metadata: {annotations: {crossplane.io/external-name: orders}}, spec: {forProvider: {}, providerConfigRef: {name: default}, managementPolicies: ["*"]}}
 reconciles:

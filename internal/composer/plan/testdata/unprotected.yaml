@@ -1,4 +1,4 @@
-# An unprotected resource is deleted after its grace period and a confirmation.
+# An unprotected resource is deleted after its grace period and a verification.
 observed:
   config: {apiVersion: v1, kind: ConfigMap}
   other: {apiVersion: v1, kind: ConfigMap}

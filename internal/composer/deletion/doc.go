@@ -1,9 +1,0 @@
-// Copyright The Crosswatch Authors
-// SPDX-License-Identifier: Apache-2.0
-
-// Package deletion decides whether a composed resource that is no longer desired may be deleted.
-//
-// Decide is the only place that makes this decision, for reconciles and previews. It is a pure
-// function of plain values. A Queue keeps the grace periods of one XR in memory, so a restart can
-// delay a deletion but never allow one. See docs/composition/deletion-safeguards.md.
-package deletion

@@ -1,0 +1,178 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package hold
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// guarded returns the external resource that no other object may destroy while this one is held.
+func guarded(o model.ObjectFacts) protect.External {
+	if o.PausedUnprotected {
+		return protect.External{}
+	}
+	return o.External
+}
+
+// MaxListed limits the resources of an xr.Hold, so that the status of an XR stays writable.
+const MaxListed = 1000
+
+// Decide returns the holds of each candidate. It does not modify its input.
+func Decide(in model.DeletionFacts) model.Decision {
+	d := assess(in)
+	var unlisted string
+	if d.Hold != nil && len(d.Hold.Resources) > MaxListed {
+		d.Hold, unlisted = unchangedHold(in), fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
+	}
+	d.Confirmed = d.Hold != nil && slices.Contains(in.Confirmed, d.Hold.ID)
+	for i, c := range in.Candidates {
+		v := &d.Verdicts[i]
+		v.StartedAt, v.Released = startOf(in, c), !v.NeedsConsent && !in.Teardown && in.Previous.Lists(c.Objects[0].UID)
+		c.InGracePeriod = c.InGracePeriod || v.Released
+		if v.NeedsConsent {
+			c.Unknown = cmp.Or(c.Unknown, unlisted)
+		} else if !c.InGracePeriod && slices.ContainsFunc(c.Objects, mayBecomeShared) {
+			// Other XRs usually catch up within the grace period, which is not worth a condition.
+			c.Unknown = cmp.Or(c.Unknown, awaited(in, c))
+		}
+		c.Unknown = cmp.Or(c.Unknown, unknownBeside(in, c))
+		v.Holds = holdsOf(c, *v, d.Confirmed)
+	}
+	spreadHolds(in.Candidates, d.Verdicts)
+	return d
+}
+
+// unknownBeside returns a cause if the candidate was omitted together with a nested XR that may have protected
+// resources which cannot be read.
+func unknownBeside(in model.DeletionFacts, c model.Candidate) string {
+	for _, other := range in.Candidates {
+		if other.Unknown != "" && other.Objects[0].Effect == xr.EffectDeletes && !isExempt(c) && isTogether(in, c, startOf(in, other)) {
+			return other.Unknown
+		}
+	}
+	return ""
+}
+
+// minCreationWindow allows for the request that creates an XR, if there is no grace period.
+const minCreationWindow = 2 * time.Second
+
+// awaited returns a cause if the change that omitted the candidate may also have created an XR that
+// will import it. A creation timestamp has whole seconds.
+func awaited(in model.DeletionFacts, c model.Candidate) string {
+	for _, x := range in.Uncomposed {
+		if startOf(in, c).Truncate(time.Second).Sub(x.CreatedAt).Abs() <= max(in.Window, minCreationWindow) {
+			return x.Cause
+		}
+	}
+	return ""
+}
+
+func mayBecomeShared(o model.ObjectFacts) bool {
+	return o.External.Identity != "" && o.Effect == xr.EffectDestroys && o.Class != protect.Exempt
+}
+
+// unchangedHold returns the previous hold, under a new ID after a revert.
+func unchangedHold(in model.DeletionFacts) *xr.Hold {
+	if in.Reverted {
+		in.Next.Resources = slices.DeleteFunc(slices.Clone(in.Previous.Resources), func(r xr.HeldResource) bool {
+			return !slices.ContainsFunc(in.Candidates, func(c model.Candidate) bool { return c.Objects[0].UID == cmp.Or(r.Below, r.UID) })
+		})
+		return &in.Next
+	}
+	return in.Previous
+}
+
+// holdsOf is the ordered list of holds.
+func holdsOf(c model.Candidate, v model.Verdict, confirmed bool) (holds []model.Hold) {
+	unconfirmed, incomplete := v.NeedsConsent && !confirmed, cmp.Or(c.Incomplete, c.Unknown)
+	shared := hasShared(v)
+	for _, rule := range []struct {
+		held    model.Hold
+		applies bool
+	}{
+		{model.Hold{Kind: model.HoldGracePeriod}, c.InGracePeriod},
+		{model.Hold{Kind: model.HoldIncompleteInputs, Cause: incomplete}, incomplete != ""},
+		{model.Hold{Kind: model.HoldShared}, unconfirmed && shared},
+		{model.Hold{Kind: model.HoldProtected}, unconfirmed && (!shared || hasReason(v, xr.HoldProtected))},
+	} {
+		if rule.applies {
+			holds = append(holds, rule.held)
+		}
+	}
+	return holds
+}
+
+func hasShared(v model.Verdict) bool {
+	return slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.SharedWith != "" })
+}
+
+func hasReason(v model.Verdict, reason xr.HoldReason) bool {
+	return slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Reason == reason })
+}
+
+// spreadHolds gives a candidate the holds of another one that its deletion would harm, or would have
+// to wait for.
+func spreadHolds(candidates []model.Candidate, verdicts []model.Verdict) {
+	type keeper struct {
+		link  link
+		holds []model.Hold
+	}
+	for changed := true; changed; {
+		kept := map[link][]keeper{}
+		for i, c := range candidates {
+			for _, l := range keeps(c, verdicts[i]) {
+				kept[l.key()] = append(kept[l.key()], keeper{l, verdicts[i].Holds})
+			}
+		}
+		changed = false
+		for i, c := range candidates {
+			for _, l := range waitsFor(c) {
+				keepers := kept[l.key()]
+				j := slices.IndexFunc(keepers, func(k keeper) bool { return l == k.link || l.external.MayBe(k.link.external) })
+				if l != (link{}) && j >= 0 && verdicts[i].IsDue() {
+					verdicts[i].Holds = keepers[j].holds
+					changed = true
+				}
+			}
+		}
+	}
+}
+
+// A link connects a held candidate to others. One field is set.
+type link struct {
+	external    protect.External
+	using, used string
+}
+
+// key is equal for links that may match.
+func (l link) key() link {
+	l.external = protect.External{Identity: l.external.Identity}
+	return l
+}
+
+func keeps(c model.Candidate, v model.Verdict) []link {
+	if v.IsDue() {
+		return nil
+	}
+	links := make([]link, 0, 3*len(c.Objects))
+	for _, o := range c.Objects {
+		links = append(links, link{external: guarded(o)}, link{using: o.String()}, link{used: o.Used})
+	}
+	return links
+}
+
+func waitsFor(c model.Candidate) []link {
+	links := make([]link, 0, 3*len(c.Objects))
+	for _, o := range c.Objects {
+		links = append(links, link{external: o.External}, link{using: o.Using}, link{used: o.String()})
+	}
+	return links
+}

@@ -1,0 +1,63 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package identity
+
+import (
+	"encoding/json"
+	"errors"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// The operator and the plugin write the same JSON merge patches, so that the operator can finish or undo
+// the plugin's work. Each function returns a new patch, and modifies no argument.
+
+// PausePatch starts or ends a pause that also ends when the object is deleted, or its XR applies it again.
+func PausePatch(paused bool) map[string]any {
+	var value any
+	if paused {
+		value = "true"
+	}
+	return map[string]any{"metadata": map[string]any{"annotations": map[string]any{v1.AnnotationPaused: value, v1.AnnotationPausedByHold: value}}}
+}
+
+// OrphanPatch is a PausePatch that also makes a managed resource orphan its external resource. The
+// pause keeps the provider from restoring the owner reference of the connection Secret.
+func OrphanPatch(obj *unstructured.Unstructured) (map[string]any, error) {
+	patch := PausePatch(true)
+	if protect.Orphans(obj) {
+		return patch, nil
+	}
+	spec, _ := protect.OrphanSpec(obj)
+	return patch, replacePolicies(patch, &model.Observation{Object: obj}, spec)
+}
+
+// replacePolicies adds spec fields to a PausePatch, and records their former values so that a revert can restore them.
+func replacePolicies(patch map[string]any, o *model.Observation, spec map[string]any) error {
+	former := map[string]any{}
+	for field := range spec {
+		former[field], _, _ = unstructured.NestedFieldNoCopy(o.Object.Object, "spec", field)
+	}
+	encoded, err := json.Marshal(former)
+	patch["spec"] = spec
+	return errors.Join(err, unstructured.SetNestedField(patch, string(encoded), "metadata", "annotations", v1.AnnotationPausedByHold))
+}
+
+// DetachPatch removes all owners, because the garbage collector would delete the object after the last of
+// them. It keeps the resource name and marks the object as detached: its XR then observes it again after
+// a revert, and any other XR needs an approval to adopt it. No Usage replays an earlier attempt to delete it.
+func DetachPatch(o *model.Observation) map[string]any {
+	annotations := map[string]any{v1.AnnotationPrune: nil, v1.AnnotationHeld: nil, protectionv1beta1.AnnotationDeletionAttempt: nil}
+	if owner := metav1.GetControllerOfNoCopy(o.Object); owner != nil && o.Name != "" {
+		annotations[v1.AnnotationDetached] = owner.UID
+	}
+	return map[string]any{"metadata": map[string]any{"ownerReferences": nil, "labels": map[string]any{xr.LabelTeardownGuard: nil}, "annotations": annotations}}
+}

@@ -1,0 +1,138 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package model
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// A HoldKind is a kind of hold. Its value is the name that diff prints.
+type HoldKind string
+
+// The kinds of holds, in the order in which a Verdict lists them.
+const (
+	HoldGracePeriod      HoldKind = "GracePeriod"
+	HoldIncompleteInputs HoldKind = "IncompleteInputs"
+	HoldShared           HoldKind = "Shared"
+	HoldProtected        HoldKind = "Protected"
+)
+
+// A Hold is one reason for which one deletion waits. In contrast, an xr.Hold lists all objects that wait for a prune.
+type Hold struct {
+	Kind HoldKind
+	// Cause follows "because" in a message. It is set for a hold that no prune ends, other than HoldGracePeriod.
+	// No decision depends on its text.
+	Cause string
+}
+
+// ObjectFacts describes an object that a deletion would remove.
+type ObjectFacts struct {
+	// HeldResource has the Effect of a plain deletion. Its Reason is the one for which a nested XR already
+	// holds the object, if any.
+	xr.HeldResource
+
+	Class protect.Class
+	// ChangesKind is true if the object's resource name desires another kind, or did during its hold.
+	ChangesKind bool
+	// External is zero unless the object is a managed resource.
+	External protect.External
+	// Prune has the entries of the object's prune annotation.
+	Prune []string
+	// PausedUnprotected is true for an unprotected sharer that a hold has paused. It does not keep its successor from being
+	// deleted, which may be the removal of a user.
+	PausedUnprotected bool
+	// Using and Used are the objects of a Usage, as "Kind/name".
+	Using, Used string
+}
+
+// A Candidate is an undesired resource. Its strings are causes of holds, or empty.
+type Candidate struct {
+	// Objects has the resource itself, followed by the objects below it if it is an XR or claim.
+	Objects []ObjectFacts
+	// Unknown is set if Objects, or the facts about the other XRs, may be incomplete.
+	Unknown string
+	// HeldInBackup is true if the resource was restored without the status that listed it as held.
+	HeldInBackup bool
+	// StartedAt is the stored start of the omission, or zero if none is stored yet.
+	StartedAt time.Time
+
+	InGracePeriod bool
+	// Incomplete is set if the pipeline might desire the resource, given all of its inputs.
+	Incomplete string
+}
+
+// DeletionFacts holds the facts about the undesired resources of one XR.
+type DeletionFacts struct {
+	Candidates []Candidate
+	// Teardown is true if the XR is being deleted, which is consent to all deletions.
+	Teardown bool
+
+	// Remaining has the other managed resources under the same root XR.
+	Remaining Sharers
+	// Uncomposed lists the other XRs under that root whose resources may yet become sharers.
+	Uncomposed []Uncomposed
+
+	// Now is the start of the omissions that have none.
+	Now time.Time
+	// Root is the UID of the root XR, and Window the longest grace period under it.
+	Root   types.UID
+	Window time.Duration
+	// Elsewhere has the starts of the omissions of protected resources, by the UID of the other XR under
+	// that root.
+	Elsewhere map[types.UID][]time.Time
+
+	// Previous is the result of the last decision, or nil. Reverted is true if one of its resources is
+	// desired again.
+	Previous *xr.Hold
+	Reverted bool
+	// Confirmed has the entries of the prune annotations of the XR, its ancestors and their claims.
+	Confirmed []string
+	// Next has the fields, other than the resources, that a new xr.Hold gets.
+	Next xr.Hold
+}
+
+// An Uncomposed XR has never composed its resources.
+type Uncomposed struct {
+	CreatedAt time.Time
+	// Cause is that of the hold.
+	Cause string
+}
+
+// A Verdict is the decision on one Candidate.
+type Verdict struct {
+	// Holds is empty if the resource may be deleted now.
+	Holds []Hold
+	// Resources corresponds to the Candidate's Objects, unless those are Unknown.
+	Resources []xr.HeldResource
+	// NeedsConsent is true if Decision.Hold lists the Resources, also once it is confirmed.
+	NeedsConsent bool
+	// Released is true if the resource has just left the Hold. The caller must restart its grace period.
+	Released bool
+	// StartedAt is the start of the omission, which the caller must store.
+	StartedAt time.Time
+}
+
+// IsDue reports whether the resource may be deleted now.
+func (v Verdict) IsDue() bool { return len(v.Holds) == 0 }
+
+// IsHeld reports whether the deletion waits for more than its grace period.
+func (v Verdict) IsHeld() bool {
+	return slices.ContainsFunc(v.Holds, func(h Hold) bool { return h.Kind != HoldGracePeriod })
+}
+
+// A Decision is the result of hold.Decide.
+type Decision struct {
+	// Verdicts corresponds to the Candidates.
+	Verdicts []Verdict
+	// Hold is nil if no deletion needs consent. The caller must store it, and pass it to the next call.
+	Hold *xr.Hold
+	// Confirmed is true if a user has confirmed the Hold.
+	Confirmed bool
+}

@@ -1,0 +1,57 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package model
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// IsComposite recognizes an XR without its XRD.
+func IsComposite(obj *unstructured.Unstructured) bool {
+	return xr.Of(obj).HasResourceRefs() || xr.Of(obj).HasFinalizer(v1.FinalizerComposite)
+}
+
+// BoundXR returns the XR that a claim names, or false for any other object.
+func BoundXR(obj *unstructured.Unstructured) (dependency.Reference, bool) {
+	ref := ReferenceIn(obj, "resourceRef")
+	ref.Namespace = ""
+	return ref, ref.Name != "" && obj.GetNamespace() != "" && ref.GVK.Group == obj.GroupVersionKind().Group
+}
+
+// ReferenceIn returns the reference in a field of the spec, or the zero value.
+func ReferenceIn(obj *unstructured.Unstructured, field string) dependency.Reference {
+	ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", field)
+	return dependency.Reference{GVK: schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]), Namespace: ref["namespace"], Name: ref["name"]}
+}
+
+// ReferenceTo returns the reference to a stored object.
+func ReferenceTo(obj *unstructured.Unstructured) dependency.Reference {
+	return dependency.Reference{GVK: obj.GroupVersionKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()}
+}
+
+// StoredRefs returns the references of an XR or claim, and nothing for any other object.
+func StoredRefs(obj *unstructured.Unstructured) []dependency.Reference {
+	if ref, isClaim := BoundXR(obj); isClaim && !IsComposite(obj) {
+		return []dependency.Reference{ref}
+	}
+	if !IsComposite(obj) {
+		return nil
+	}
+	state := State{XR: xr.Of(obj)}
+	if obj.GetNamespace() != "" {
+		state.Scope = v1.ScopeNamespaced
+	}
+	return state.ResourceRefs()
+}
+
+// Owns reports whether a child that the parent references is deleted with it.
+func Owns(parent, child *unstructured.Unstructured) bool {
+	return metav1.IsControlledBy(child, parent) || IdentityOf(ReferenceIn(child, "claimRef")) == IdentityOf(ReferenceTo(parent))
+}

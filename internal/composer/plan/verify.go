@@ -1,0 +1,65 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+)
+
+// minDelay is the time in which the report stage stores a new deletion, which does not enqueue the XR.
+const minDelay = time.Second
+
+// waiting collects what a plan waits for.
+type waiting struct {
+	// wake is the first time at which the plan changes without an event, or zero.
+	wake time.Time
+	// irreversible is nil unless the plan needs a verification.
+	irreversible *model.Irreversible
+}
+
+func (p *planner) wakeAt(at time.Time) {
+	if !at.IsZero() && (p.wait.wake.IsZero() || at.Before(p.wait.wake)) {
+		p.wait.wake = at
+	}
+}
+
+func (p *planner) wakeIn(delay time.Duration) { p.wakeAt(p.Now.Add(delay)) }
+
+// verify reports whether writes whose grace periods have ended may happen now. If the input has no verification,
+// it asks for one. A watch that is behind holds only these writes, so it is not an error: lag describes it.
+func (p *planner) verify(periods *model.GracePeriods, due model.Irreversible) (verified bool, lag string) {
+	switch c := p.Verification; {
+	case c == nil:
+		all := cmp.Or(p.wait.irreversible, &model.Irreversible{})
+		all.Deletions, all.Updates = append(all.Deletions, due.Deletions...), append(all.Updates, due.Updates...)
+		if since := periods.DueSince(slices.Concat(due.Deletions, due.Updates), p.Job.GracePeriod); since.After(all.Since) {
+			all.Since = since
+		}
+		p.wait.irreversible = all
+		return false, ""
+	case c.Lag != "":
+		periods.Stall()
+	case !periods.Resume(c.At) && c.Current:
+		return true, ""
+	}
+	p.wakeAt(p.Verification.At.Add(model.RetryDelay))
+	return false, p.Verification.Lag
+}
+
+// inputs returns everything that the pipeline and the plan have read, except the XR and its revision.
+func (p *planner) inputs() []dependency.Input {
+	inputs := slices.Clone(p.Desired.Pipeline.Inputs)
+	for _, o := range p.Observed.Composed {
+		inputs = append(inputs, dependency.NewInput(model.IdentityOf(o.Ref)))
+	}
+	for _, ref := range slices.Concat(p.Observed.Missing, p.Observed.Related, p.around.Related) {
+		inputs = append(inputs, dependency.NewInput(model.IdentityOf(ref)))
+	}
+	return inputs
+}

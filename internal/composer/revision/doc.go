@@ -1,6 +1,0 @@
-// Copyright The Crosswatch Authors
-// SPDX-License-Identifier: Apache-2.0
-
-// Package revision selects the Composition and the CompositionRevision of an XR. Its functions
-// perform no I/O and do not modify their arguments, so callers can pass cached objects.
-package revision
