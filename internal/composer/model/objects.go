@@ -53,7 +53,8 @@ func UsageObject(usage *Observation, side string) dependency.Reference {
 func Distinct(refs []dependency.Reference) []dependency.Reference {
 	seen := map[Identity]bool{}
 	return slices.DeleteFunc(refs, func(ref dependency.Reference) (duplicate bool) {
-		duplicate, seen[IdentityOf(ref)] = seen[IdentityOf(ref)], true
+		duplicate = seen[IdentityOf(ref)]
+		seen[IdentityOf(ref)] = true
 		return duplicate
 	})
 }
@@ -69,10 +70,12 @@ func KubectlTarget(ref dependency.Reference) string {
 
 // EffectOf returns the effect of deleting the object as it is.
 func EffectOf(obj *unstructured.Unstructured) xr.Effect {
-	switch _, isClaim := BoundXR(obj); {
-	case protect.Orphans(obj):
+	if protect.Orphans(obj) {
 		return xr.EffectOrphans
-	case isClaim && xr.Of(obj).HasFinalizer(v1.FinalizerClaim), IsComposite(obj), protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()):
+	}
+	_, namesXR := BoundXR(obj)
+	isClaim := namesXR && xr.Of(obj).HasFinalizer(v1.FinalizerClaim)
+	if isClaim || IsComposite(obj) || protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()) {
 		return xr.EffectDeletes
 	}
 	return xr.EffectDestroys

@@ -186,6 +186,10 @@ type Definitions []v1.CompositeResourceDefinition
 // Defines reports whether the kind is that of an XR or claim.
 func (all Definitions) Defines(kind schema.GroupKind) bool {
 	return slices.ContainsFunc(all, func(d v1.CompositeResourceDefinition) bool {
-		return d.Spec.Group == kind.Group && (d.Spec.Names.Kind == kind.Kind || d.Spec.ClaimNames != nil && d.Spec.ClaimNames.Kind == kind.Kind)
+		if d.Spec.Group != kind.Group {
+			return false
+		}
+		isClaim := d.Spec.ClaimNames != nil && d.Spec.ClaimNames.Kind == kind.Kind
+		return d.Spec.Names.Kind == kind.Kind || isClaim
 	})
 }

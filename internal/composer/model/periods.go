@@ -25,7 +25,8 @@ func (p *GracePeriods) Begin(now time.Time) { p.began = now }
 // Update replaces the objects. One that the last call included keeps its grace period.
 func (p *GracePeriods) Update(objects []types.UID, now time.Time) {
 	previous := p.since
-	p.since, p.stalled = nil, p.stalled && len(objects) > 0
+	p.since = nil
+	p.stalled = p.stalled && len(objects) > 0
 	if len(objects) > 0 {
 		p.since = make(map[types.UID]time.Time, len(objects))
 	}
@@ -45,7 +46,9 @@ func (p *GracePeriods) Interrupt() { p.since = nil }
 // Deadline returns when the next grace period ends, or the zero time if none is running.
 func (p *GracePeriods) Deadline(grace time.Duration) (first time.Time) {
 	for uid, since := range p.since {
-		if end := since.Add(grace); p.InGracePeriod(uid, grace) && (first.IsZero() || end.Before(first)) {
+		end := since.Add(grace)
+		isEarliest := first.IsZero() || end.Before(first)
+		if isEarliest && p.InGracePeriod(uid, grace) {
 			first = end
 		}
 	}
@@ -56,7 +59,10 @@ func (p *GracePeriods) Deadline(grace time.Duration) (first time.Time) {
 // yet to start for an object that the last Update did not include.
 func (p *GracePeriods) InGracePeriod(uid types.UID, grace time.Duration) bool {
 	since, known := p.since[uid]
-	return !known || grace > 0 && p.began.Sub(since) < grace
+	if !known {
+		return true
+	}
+	return grace > 0 && p.began.Sub(since) < grace
 }
 
 // DueSince returns when the last grace period of the objects ended.
@@ -75,7 +81,9 @@ func (p *GracePeriods) Stall() { p.stalled = true }
 // Resume records that the inputs are current. After Stall, it restarts all grace periods and returns
 // true: the objects may have been desired unnoticed, and parent XRs need time to catch up too.
 func (p *GracePeriods) Resume(now time.Time) (restarted bool) {
-	if restarted, p.stalled = p.stalled, false; restarted {
+	restarted = p.stalled
+	p.stalled = false
+	if restarted {
 		for uid := range p.since {
 			p.since[uid] = now
 		}

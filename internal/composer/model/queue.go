@@ -5,7 +5,6 @@ package model
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -61,8 +60,13 @@ type DeletionQueue struct {
 // NewDeletionQueue returns the queue of an XR, with the hold in its status.
 func NewDeletionQueue(x xr.XR) DeletionQueue {
 	q := DeletionQueue{hold: x.OwnHold()}
-	if q.hold != nil {
-		q.held = len(slices.DeleteFunc(slices.Clone(q.hold.Resources), func(r xr.HeldResource) bool { return r.Below != "" }))
+	if q.hold == nil {
+		return q
+	}
+	for _, r := range q.hold.Resources {
+		if r.Below == "" {
+			q.held++
+		}
 	}
 	return q
 }
@@ -75,22 +79,36 @@ func (q *DeletionQueue) Held() int { return q.held }
 
 // Record stores the latest decision.
 func (q *DeletionQueue) Record(d Decision) {
-	q.hold, q.held = d.Hold, len(slices.DeleteFunc(slices.Clone(d.Verdicts), func(v Verdict) bool { return !v.IsHeld() }))
+	q.hold = d.Hold
+	q.held = 0
+	for _, v := range d.Verdicts {
+		if v.IsHeld() {
+			q.held++
+		}
+	}
 }
 
 // Begin starts a reconcile of the XR. The trigger may be zero.
 func (q *DeletionQueue) Begin(x xr.XR, trigger Trigger, now time.Time) {
-	generation, spec, selection := q.generation, q.spec, q.selection
+	generation := q.generation
+	spec := q.spec
+	selection := q.selection
 	q.SetBaseline(x)
 	// Both must differ: resourceRefs changes only the generation, and a new default only the spec.
 	if q.revision != "" && q.generation != generation && q.spec != spec {
-		q.edited, q.reselected = true, q.reselected || q.selection != selection
+		q.edited = true
+		q.reselected = q.reselected || q.selection != selection
 	}
-	if q.trigger.Log == "" || trigger.Log != "" && !trigger.OnXR {
+	onOtherObject := trigger.Log != "" && !trigger.OnXR
+	if q.trigger.Log == "" || onOtherObject {
 		q.trigger = trigger
 	}
 	if x.IsDeleting() && !q.deleting {
-		q.deleting, q.since, q.pending, q.hold, q.held = true, nil, nil, nil, 0
+		q.deleting = true
+		q.since = nil
+		q.pending = nil
+		q.hold = nil
+		q.held = 0
 	}
 	for uid, p := range q.pending {
 		q.pending[uid] = PendingDeletion{Trigger: p.Trigger}
@@ -100,7 +118,9 @@ func (q *DeletionQueue) Begin(x xr.XR, trigger Trigger, now time.Time) {
 
 // SetBaseline records a version of the XR that the operator wrote, which is therefore not an edit.
 func (q *DeletionQueue) SetBaseline(x xr.XR) {
-	q.generation, q.spec, q.selection = x.GetGeneration(), x.SpecHash(), x.SelectionHash()
+	q.generation = x.GetGeneration()
+	q.spec = x.SpecHash()
+	q.selection = x.SelectionHash()
 }
 
 // Update replaces the queue's content with the objects that a pipeline does not desire. Call it after
@@ -108,13 +128,17 @@ func (q *DeletionQueue) SetBaseline(x xr.XR) {
 func (q *DeletionQueue) Update(undesired []types.UID, revision string, now time.Time) {
 	q.GracePeriods.Update(undesired, now)
 	previous := q.pending
-	if q.pending = nil; len(undesired) > 0 {
+	q.pending = nil
+	if len(undesired) > 0 {
 		q.pending = make(map[types.UID]PendingDeletion, len(undesired))
 	}
 	for _, uid := range undesired {
 		q.pending[uid] = cmp.Or(previous[uid], PendingDeletion{Trigger: q.triggerOf(revision), New: true})
 	}
-	q.edited, q.reselected, q.trigger, q.revision = false, false, Trigger{}, revision
+	q.edited = false
+	q.reselected = false
+	q.trigger = Trigger{}
+	q.revision = revision
 }
 
 func (q *DeletionQueue) triggerOf(revision string) Trigger {
@@ -134,7 +158,8 @@ func (q *DeletionQueue) triggerOf(revision string) Trigger {
 // Restart gives an object of the last Update a new grace period.
 func (q *DeletionQueue) Restart(uid types.UID, now time.Time) {
 	if p, ok := q.pending[uid]; ok {
-		q.since[uid], q.pending[uid] = now, PendingDeletion{Trigger: p.Trigger, New: true}
+		q.since[uid] = now
+		q.pending[uid] = PendingDeletion{Trigger: p.Trigger, New: true}
 	}
 }
 

@@ -36,7 +36,9 @@ func (all Sharers) Add(sharers ...Sharer) {
 // the first name, so that the status is stable.
 func (all Sharers) Find(external protect.External) (found Sharer) {
 	for _, t := range all[external.Identity] {
-		isPreferred := found.Name == "" || t.Kept && !found.Kept || t.Kept == found.Kept && t.Name < found.Name
+		isOnlyKept := t.Kept && !found.Kept
+		sortsFirst := t.Kept == found.Kept && t.Name < found.Name
+		isPreferred := found.Name == "" || isOnlyKept || sortsFirst
 		if isPreferred && t.MayBe(external) {
 			found = t
 		}

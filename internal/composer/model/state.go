@@ -122,7 +122,8 @@ func (s *State) IsForeign(object *unstructured.Unstructured) bool {
 // Controls reports whether the XR controls the object.
 func (s *State) Controls(object *unstructured.Unstructured) bool {
 	controller := metav1.GetControllerOfNoCopy(object)
-	return controller != nil && controller.UID == s.XR.GetUID() || s.LostOwnerReference(object)
+	isController := controller != nil && controller.UID == s.XR.GetUID()
+	return isController || s.LostOwnerReference(object)
 }
 
 // LostOwnerReference reports whether the garbage collector has removed the XR's owner reference from a
@@ -151,11 +152,18 @@ func (o *Observation) IsMarkedHeld() bool {
 func (s *State) MarkUndesired(hold *xr.Hold) {
 	listed := s.listedDeletions(hold)
 	for _, o := range s.Composed {
-		o.WasUndesired = o.FoundAs == "" && (o.Restored && o.IsMarkedHeld() || listed.Has(o.Object.GetUID()) || s.HasDetached(o.Object))
+		heldInBackup := o.Restored && o.IsMarkedHeld()
+		recorded := heldInBackup || listed.Has(o.Object.GetUID()) || s.HasDetached(o.Object)
+		o.WasUndesired = o.FoundAs == "" && recorded
 	}
 	for _, o := range s.Composed {
+		if !o.WasUndesired {
+			o.Hidden = false
+			continue
+		}
+		detached := s.HasDetached(o.Object) && !s.Controls(o.Object)
 		hasItsName := func(other *Observation) bool { return other.Name == o.Name && !other.WasUndesired }
-		o.Hidden = o.WasUndesired && (s.HasDetached(o.Object) && !s.Controls(o.Object) || slices.ContainsFunc(s.Composed, hasItsName))
+		o.Hidden = detached || slices.ContainsFunc(s.Composed, hasItsName)
 	}
 }
 
