@@ -26,11 +26,13 @@ func assess(in model.DeletionFacts) model.Decision {
 		for _, r := range in.Previous.Resources {
 			a.listed[r.UID] = r
 		}
-		if d := a.under(in.Previous.ID); !in.Reverted && (d.Hold == nil || !slices.ContainsFunc(d.Hold.Resources, a.exceedsPrevious)) {
+		d := a.decideWithID(in.Previous.ID)
+		hasGrown := d.Hold != nil && slices.ContainsFunc(d.Hold.Resources, a.exceedsPrevious)
+		if !in.Reverted && !hasGrown {
 			return d
 		}
 	}
-	return a.under(in.Next.ID)
+	return a.decideWithID(in.Next.ID)
 }
 
 type assessment struct {
@@ -38,7 +40,7 @@ type assessment struct {
 
 	listed map[types.UID]xr.HeldResource // the resources of Previous
 
-	// The remaining fields are set by survey.
+	// The remaining fields are set by decideWithID.
 	id string
 	// orphaned has each marked or protected object whose effect is Orphans.
 	orphaned model.Sharers
@@ -46,13 +48,17 @@ type assessment struct {
 
 func (a *assessment) exceedsPrevious(r xr.HeldResource) bool {
 	before, ok := a.listed[r.UID]
-	return !ok || r.Effect == xr.EffectDestroys && before.Effect != xr.EffectDestroys
+	newlyDestroys := r.Effect == xr.EffectDestroys && before.Effect != xr.EffectDestroys
+	return !ok || newlyDestroys
 }
 
-// under returns the result for a hold with the ID.
-func (a *assessment) under(id string) model.Decision {
-	a.survey(id)
-	held, d := a.Next, model.Decision{Verdicts: make([]model.Verdict, len(a.Candidates))}
+// decideWithID returns the result for a hold with the ID. A user's annotations count only if they
+// name that ID.
+func (a *assessment) decideWithID(id string) model.Decision {
+	a.id = id
+	a.findOrphaned()
+	held := a.Next
+	d := model.Decision{Verdicts: make([]model.Verdict, len(a.Candidates))}
 	for i, c := range a.Candidates {
 		d.Verdicts[i] = a.verdictOn(c)
 	}
@@ -63,7 +69,9 @@ func (a *assessment) under(id string) model.Decision {
 	a.includeSharers(d.Verdicts)
 	for _, v := range d.Verdicts {
 		if v.NeedsConsent {
-			held.ID, held.Resources, d.Hold = id, append(held.Resources, v.Resources...), &held
+			held.ID = id
+			held.Resources = append(held.Resources, v.Resources...)
+			d.Hold = &held
 		}
 	}
 	return d
@@ -72,17 +80,17 @@ func (a *assessment) under(id string) model.Decision {
 // includeTogether extends a hold to the candidates whose omission started within DeletionFacts.Window of that of a
 // protected resource. One mistake usually omits a database with its logins, which a revert could not restore.
 func (a *assessment) includeTogether(verdicts []model.Verdict) {
-	starts := slices.Concat(append(slices.Collect(maps.Values(a.Elsewhere)), protectedStarts(a.DeletionFacts, verdicts))...)
+	starts := slices.Concat(slices.Collect(maps.Values(a.Elsewhere))...)
+	starts = append(starts, protectedStarts(a.DeletionFacts, verdicts)...)
 	for i, c := range a.Candidates {
 		startedWith := func(start time.Time) bool { return isTogether(a.DeletionFacts, c, start) }
-		if v := &verdicts[i]; mayJoin(a.DeletionFacts, c, *v) && slices.ContainsFunc(starts, startedWith) {
-			v.NeedsConsent, v.Resources[0].Reason = true, cmp.Or(v.Resources[0].Reason, xr.HoldTogether)
+		v := &verdicts[i]
+		mayJoin := !a.Teardown && !hasReason(*v, xr.HoldProtected) && !isExempt(c)
+		if mayJoin && slices.ContainsFunc(starts, startedWith) {
+			v.NeedsConsent = true
+			v.Resources[0].Reason = cmp.Or(v.Resources[0].Reason, xr.HoldTogether)
 		}
 	}
-}
-
-func mayJoin(in model.DeletionFacts, c model.Candidate, v model.Verdict) bool {
-	return !in.Teardown && !hasReason(v, xr.HoldProtected) && !isExempt(c)
 }
 
 // isExempt reports whether exemptions match the resource, and all that is composed below it.
@@ -91,7 +99,8 @@ func isExempt(c model.Candidate) bool {
 		!slices.ContainsFunc(c.Objects, func(o model.ObjectFacts) bool { return o.Class != protect.Exempt && o.ResourceName != "" })
 }
 
-// isTogether is always true if the XR cannot store the starts of all its omissions.
+// isTogether reports whether the candidate's omission started within the window of another's start.
+// It is always true if the XR cannot store the starts of all its omissions.
 func isTogether(in model.DeletionFacts, c model.Candidate, start time.Time) bool {
 	return start.Sub(startOf(in, c)).Abs() <= in.Window || len(in.Candidates) > MaxListed
 }
@@ -118,6 +127,7 @@ func (a *assessment) includeSharers(verdicts []model.Verdict) {
 	held := model.Sharers{}
 	included := sets.New[int]()
 	isSharer := func(o model.ObjectFacts) bool { return held.Has(o.External) }
+	// An included candidate can share another external resource, so repeat until none is added.
 	for before := -1; before != included.Len(); {
 		before = included.Len()
 		for i, c := range a.Candidates {
@@ -132,12 +142,13 @@ func (a *assessment) includeSharers(verdicts []model.Verdict) {
 	}
 }
 
-func (a *assessment) survey(id string) {
-	a.id = id
+func (a *assessment) findOrphaned() {
 	a.orphaned = model.Sharers{}
 	for _, c := range a.Candidates {
 		for _, o := range c.Objects {
-			if a.isMarked(o) || a.isProtected(o) && (o.Effect == xr.EffectOrphans || a.Remaining.Has(o.External)) {
+			externalStays := o.Effect == xr.EffectOrphans || a.Remaining.Has(o.External)
+			keepsData := a.isProtected(o) && externalStays
+			if a.isMarked(o) || keepsData {
 				a.orphaned.Add(model.Sharer{External: o.External, Name: o.String(), Kept: true})
 			}
 		}
@@ -148,6 +159,7 @@ func (a *assessment) verdictOn(c model.Candidate) (v model.Verdict) {
 	uid := c.Objects[0].UID
 	isListed := a.listed[uid].UID != "" && a.listed[uid].Below == ""
 	if c.Unknown != "" && isListed && !a.Teardown {
+		// The objects below the candidate are unknown, so it keeps its entries of the previous hold.
 		isOther := func(r xr.HeldResource) bool { return cmp.Or(r.Below, r.UID) != uid }
 		return model.Verdict{Resources: slices.DeleteFunc(slices.Clone(a.Previous.Resources), isOther), NeedsConsent: true}
 	}
@@ -155,22 +167,29 @@ func (a *assessment) verdictOn(c model.Candidate) (v model.Verdict) {
 	v.NeedsConsent = isListed && slices.Contains(a.Confirmed, a.id)
 	for _, o := range c.Objects {
 		r := a.describe(o)
-		v.Resources, v.NeedsConsent = append(v.Resources, r), v.NeedsConsent || r.Reason != "" || a.isMarked(o)
+		v.Resources = append(v.Resources, r)
+		if r.Reason != "" || a.isMarked(o) {
+			v.NeedsConsent = true
+		}
 	}
-	v.NeedsConsent = v.NeedsConsent && !a.Teardown
+	if a.Teardown {
+		v.NeedsConsent = false // Deleting the XR was the consent.
+	}
 	return v
 }
 
 // continueRestoredHold continues a hold whose cause was not restored, or not yet.
 func continueRestoredHold(c model.Candidate, v *model.Verdict) {
 	if c.HeldInBackup && !v.NeedsConsent && c.Unknown == "" && c.Objects[0].Class != protect.Exempt {
-		v.NeedsConsent, v.Resources[0].Reason = true, xr.HoldProtected
+		v.NeedsConsent = true
+		v.Resources[0].Reason = xr.HoldProtected
 	}
 }
 
 func (a *assessment) describe(o model.ObjectFacts) xr.HeldResource {
 	r := o.HeldResource
-	if r.Reason = ""; a.Teardown {
+	r.Reason = ""
+	if a.Teardown {
 		return r
 	}
 	if a.isMarked(o) {
@@ -179,7 +198,8 @@ func (a *assessment) describe(o model.ObjectFacts) xr.HeldResource {
 	// Sharing is only a suspicion. It saves data, but must not keep removed access in force.
 	sharer := a.Remaining.Find(o.External)
 	r.SharedWith = sharer.Name
-	if r.Effect == xr.EffectDestroys && (sharer.Kept || a.orphaned.Has(o.External)) {
+	keptByOther := sharer.Kept || a.orphaned.Has(o.External)
+	if r.Effect == xr.EffectDestroys && keptByOther {
 		r.SharedWith = cmp.Or(sharer.Name, a.orphaned.Find(o.External).Name)
 		r.Effect = xr.EffectOrphans
 	}
@@ -187,22 +207,22 @@ func (a *assessment) describe(o model.ObjectFacts) xr.HeldResource {
 	return r
 }
 
-// reasonFor also continues a hold whose cause has disappeared, such as a ProtectionPolicy or a
-// protected sharer, because an absence is not consent.
+// reasonFor returns why the object's deletion needs consent, or "". It also continues a hold whose
+// cause has disappeared, such as a ProtectionPolicy or a protected sharer: an absence is not consent.
 func (a *assessment) reasonFor(o model.ObjectFacts, r xr.HeldResource) xr.HoldReason {
+	exempt := o.Class == protect.Exempt
+	stoppedOrphaning := r.Effect == xr.EffectDestroys && a.listed[o.UID].Effect == xr.EffectOrphans
+	replaced := o.ChangesKind || o.Reason == xr.HoldReplaced
 	switch {
 	case a.isProtected(o):
 		return xr.HoldProtected
-	case o.Class == protect.Exempt:
-	case r.Effect == xr.EffectDestroys && a.listed[o.UID].Effect == xr.EffectOrphans:
+	case !exempt && stoppedOrphaning:
 		return xr.HoldProtected
-	case o.ChangesKind || o.Reason == xr.HoldReplaced:
+	case !exempt && replaced:
 		return xr.HoldReplaced
-	}
-	switch {
 	case a.isShared(o, r):
 		return xr.HoldShared
-	case o.Class != protect.Exempt && o.Reason == xr.HoldTogether:
+	case !exempt && o.Reason == xr.HoldTogether:
 		return xr.HoldTogether
 	}
 	return ""
@@ -213,11 +233,13 @@ func (a *assessment) isShared(o model.ObjectFacts, r xr.HeldResource) bool {
 	if r.SharedWith != "" {
 		return o.Effect == xr.EffectDestroys || a.wasHeldAs(o, xr.HoldShared)
 	}
-	return o.Class != protect.Exempt && r.Effect == xr.EffectDestroys && a.wasHeldAs(o, xr.HoldShared) && len(a.Remaining[o.External.Identity]) == 0
+	sharerIsGone := a.wasHeldAs(o, xr.HoldShared) && len(a.Remaining[o.External.Identity]) == 0
+	return sharerIsGone && o.Class != protect.Exempt && r.Effect == xr.EffectDestroys
 }
 
 func (a *assessment) isProtected(o model.ObjectFacts) bool {
-	return o.Class == protect.Protected || o.Class != protect.Exempt && a.wasHeldAs(o, xr.HoldProtected)
+	staysProtected := o.Class != protect.Exempt && a.wasHeldAs(o, xr.HoldProtected)
+	return o.Class == protect.Protected || staysProtected
 }
 
 func (a *assessment) wasHeldAs(o model.ObjectFacts, reason xr.HoldReason) bool {

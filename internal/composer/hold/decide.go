@@ -30,12 +30,14 @@ func Decide(in model.DeletionFacts) model.Decision {
 	d := assess(in)
 	var unlisted string
 	if d.Hold != nil && len(d.Hold.Resources) > MaxListed {
-		d.Hold, unlisted = unchangedHold(in), fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
+		d.Hold = unchangedHold(in)
+		unlisted = fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
 	}
 	d.Confirmed = d.Hold != nil && slices.Contains(in.Confirmed, d.Hold.ID)
 	for i, c := range in.Candidates {
 		v := &d.Verdicts[i]
-		v.StartedAt, v.Released = startOf(in, c), !v.NeedsConsent && !in.Teardown && in.Previous.Lists(c.Objects[0].UID)
+		v.StartedAt = startOf(in, c)
+		v.Released = !v.NeedsConsent && !in.Teardown && in.Previous.Lists(c.Objects[0].UID)
 		c.InGracePeriod = c.InGracePeriod || v.Released
 		if v.NeedsConsent {
 			c.Unknown = cmp.Or(c.Unknown, unlisted)
@@ -54,7 +56,8 @@ func Decide(in model.DeletionFacts) model.Decision {
 // resources which cannot be read.
 func unknownBeside(in model.DeletionFacts, c model.Candidate) string {
 	for _, other := range in.Candidates {
-		if other.Unknown != "" && other.Objects[0].Effect == xr.EffectDeletes && !isExempt(c) && isTogether(in, c, startOf(in, other)) {
+		isUnreadableXR := other.Unknown != "" && other.Objects[0].Effect == xr.EffectDeletes
+		if isUnreadableXR && !isExempt(c) && isTogether(in, c, startOf(in, other)) {
 			return other.Unknown
 		}
 	}
@@ -83,7 +86,8 @@ func mayBecomeShared(o model.ObjectFacts) bool {
 func unchangedHold(in model.DeletionFacts) *xr.Hold {
 	if in.Reverted {
 		in.Next.Resources = slices.DeleteFunc(slices.Clone(in.Previous.Resources), func(r xr.HeldResource) bool {
-			return !slices.ContainsFunc(in.Candidates, func(c model.Candidate) bool { return c.Objects[0].UID == cmp.Or(r.Below, r.UID) })
+			top := cmp.Or(r.Below, r.UID)
+			return !slices.ContainsFunc(in.Candidates, func(c model.Candidate) bool { return c.Objects[0].UID == top })
 		})
 		return &in.Next
 	}
@@ -92,20 +96,21 @@ func unchangedHold(in model.DeletionFacts) *xr.Hold {
 
 // holdsOf is the ordered list of holds.
 func holdsOf(c model.Candidate, v model.Verdict, confirmed bool) (holds []model.Hold) {
-	unconfirmed, incomplete := v.NeedsConsent && !confirmed, cmp.Or(c.Incomplete, c.Unknown)
+	if c.InGracePeriod {
+		holds = append(holds, model.Hold{Kind: model.HoldGracePeriod})
+	}
+	if cause := cmp.Or(c.Incomplete, c.Unknown); cause != "" {
+		holds = append(holds, model.Hold{Kind: model.HoldIncompleteInputs, Cause: cause})
+	}
+	if !v.NeedsConsent || confirmed {
+		return holds
+	}
 	shared := hasShared(v)
-	for _, rule := range []struct {
-		held    model.Hold
-		applies bool
-	}{
-		{model.Hold{Kind: model.HoldGracePeriod}, c.InGracePeriod},
-		{model.Hold{Kind: model.HoldIncompleteInputs, Cause: incomplete}, incomplete != ""},
-		{model.Hold{Kind: model.HoldShared}, unconfirmed && shared},
-		{model.Hold{Kind: model.HoldProtected}, unconfirmed && (!shared || hasReason(v, xr.HoldProtected))},
-	} {
-		if rule.applies {
-			holds = append(holds, rule.held)
-		}
+	if shared {
+		holds = append(holds, model.Hold{Kind: model.HoldShared})
+	}
+	if !shared || hasReason(v, xr.HoldProtected) {
+		holds = append(holds, model.Hold{Kind: model.HoldProtected})
 	}
 	return holds
 }
@@ -158,6 +163,8 @@ func (l link) key() link {
 	return l
 }
 
+// keeps returns what must stay while the candidate is held: the sharers of its external resources,
+// the Usages in which it is the using object, and the objects that its own Usages protect.
 func keeps(c model.Candidate, v model.Verdict) []link {
 	if v.IsDue() {
 		return nil
@@ -169,6 +176,7 @@ func keeps(c model.Candidate, v model.Verdict) []link {
 	return links
 }
 
+// waitsFor returns the links by which a held candidate can keep this one.
 func waitsFor(c model.Candidate) []link {
 	links := make([]link, 0, 3*len(c.Objects))
 	for _, o := range c.Objects {

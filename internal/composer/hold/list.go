@@ -38,7 +38,9 @@ type Listing struct {
 
 // Deletions returns the next value of xr.Records.Deletions.
 func (l Listing) Deletions() []xr.Deletion {
-	own, remaining, names := map[types.UID]xr.Deletion{}, sets.New[types.UID](), sets.New[string]()
+	own := map[types.UID]xr.Deletion{}
+	remaining := sets.New[types.UID]()
+	names := sets.New[string]()
 	for _, d := range l.Stored {
 		if d.Of == "" {
 			own[d.UID] = d
@@ -57,19 +59,29 @@ func (l Listing) Deletions() []xr.Deletion {
 		d := entryFor(l.Decision, v)
 		d.StartedAt = cmp.Or(own[d.UID].StartedAt, metav1.NewMicroTime(v.StartedAt))
 		d.DueAt = metav1.NewMicroTime(d.StartedAt.Add(l.GracePeriod))
-		if own[d.UID] = d; remaining.Has(d.UID) {
+		own[d.UID] = d
+		if remaining.Has(d.UID) {
 			open = append(open, d)
 		}
 	}
 	for _, d := range own {
-		if d.State, d.Recreated = xr.DeletionDone, names.Has(d.ResourceName); !remaining.Has(d.UID) {
+		d.State = xr.DeletionDone
+		d.Recreated = names.Has(d.ResourceName)
+		if !remaining.Has(d.UID) {
 			done = append(done, d)
 		}
 	}
 	// An unlisted resource is not deleted, so held ones must not take the place of those that can go.
-	isHeld := map[xr.DeletionState]int{xr.DeletionHeld: 1, xr.DeletionAwaitsPrune: 1}
-	slices.SortStableFunc(open, func(a, b xr.Deletion) int { return isHeld[a.State] - isHeld[b.State] })
+	slices.SortStableFunc(open, func(a, b xr.Deletion) int { return rank(a) - rank(b) })
 	return slices.Concat(open[:min(len(open), MaxListed)], recent(done), latest(l.nested(), maxNested))
+}
+
+// rank sorts the held deletions last.
+func rank(d xr.Deletion) int {
+	if d.State == xr.DeletionHeld || d.State == xr.DeletionAwaitsPrune {
+		return 1
+	}
+	return 0
 }
 
 // recent limits the orphaned protected resources separately. Other XRs hold the logins that were omitted
@@ -91,7 +103,8 @@ func (l Listing) nested() (all []xr.Deletion) {
 	for _, obj := range l.Remaining {
 		x := xr.New(obj, false)
 		for _, d := range x.Records().Deletions {
-			if d.Of = cmp.Or(d.Of, xr.IDOf(obj).String()); d.State == xr.DeletionDone || !x.Paused() {
+			d.Of = cmp.Or(d.Of, xr.IDOf(obj).String())
+			if d.State == xr.DeletionDone || !x.Paused() {
 				all = append(all, d)
 			}
 		}
@@ -111,8 +124,14 @@ func entryFor(d model.Decision, v model.Verdict) xr.Deletion {
 	top := v.Resources[0]
 	entry := xr.Deletion{ObjectID: top.ObjectID, ResourceName: top.ResourceName, Effect: top.Effect, State: xr.DeletionPending}
 	for _, r := range v.Resources {
-		if r.Reason == xr.HoldProtected && (!entry.Protected || entry.Effect != xr.EffectDestroys && r.Effect != xr.EffectDeletes) {
-			entry.Effect, entry.Protected = r.Effect, true
+		if r.Reason != xr.HoldProtected {
+			continue
+		}
+		// The entry gets the most severe effect on a protected object: Destroys, Orphans, then Deletes.
+		overrides := entry.Effect != xr.EffectDestroys && r.Effect != xr.EffectDeletes
+		if !entry.Protected || overrides {
+			entry.Effect = r.Effect
+			entry.Protected = true
 		}
 	}
 	switch {

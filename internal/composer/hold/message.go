@@ -60,7 +60,8 @@ func Causes(d model.Decision) []string {
 // Instructions describes the Hold, which must not be nil, and the ways to end it. The ID comes first, because a long message is
 // truncated.
 func Instructions(d model.Decision) string {
-	held, names := d.Hold, map[xr.Effect][]string{}
+	held := d.Hold
+	names := map[xr.Effect][]string{}
 	var nested, together []string
 	for i, r := range held.Resources {
 		if r.Below != "" && held.Resources[i-1].UID == r.Below {
