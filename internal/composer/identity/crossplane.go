@@ -18,7 +18,8 @@ import (
 
 // crossplaneView returns the objects that Crossplane observes: the referenced ones, by their stored resource names.
 func crossplaneView(s *model.State) view {
-	referenced, v := map[model.Identity]bool{}, view{}
+	referenced := map[model.Identity]bool{}
+	v := view{}
 	for _, ref := range s.ResourceRefs() {
 		referenced[model.IdentityOf(ref)] = true
 	}
@@ -46,7 +47,8 @@ func AsCrossplane(state *model.State, out pipeline.Output) (*model.Draft, error)
 		if o == nil || d.Desired[name].GetResource().GetFields() == nil {
 			continue
 		}
-		if d.Desired[name] = withNameOf(o, d.Desired[name]); !isKindOf(o, d.Desired[name]) {
+		d.Desired[name] = withNameOf(o, d.Desired[name])
+		if !isKindOf(o, d.Desired[name]) {
 			d.Left[name] = o
 		}
 	}
@@ -55,10 +57,12 @@ func AsCrossplane(state *model.State, out pipeline.Output) (*model.Draft, error)
 
 func withNameOf(o *model.Observation, desired *fnv1.Resource) *fnv1.Resource {
 	desired = proto.CloneOf(desired)
-	fields, metadata := desired.GetResource().GetFields(), map[string]*structpb.Value{}
+	fields := desired.GetResource().GetFields()
+	metadata := map[string]*structpb.Value{}
 	maps.Copy(metadata, fields["metadata"].GetStructValue().GetFields())
 	for field, value := range map[string]string{"name": o.Ref.Name, "namespace": o.Ref.Namespace, "generateName": o.Object.GetGenerateName()} {
-		if metadata[field] = structpb.NewStringValue(value); value == "" {
+		metadata[field] = structpb.NewStringValue(value)
+		if value == "" {
 			delete(metadata, field)
 		}
 	}
@@ -69,15 +73,20 @@ func withNameOf(o *model.Observation, desired *fnv1.Resource) *fnv1.Resource {
 // MatchAsCrossplane is MatchOf for a Draft from AsCrossplane. Apply omits a resource that names an object in Delete,
 // because Crossplane can create it only once that object is gone.
 func MatchAsCrossplane(d *model.Draft, state *model.State) *Match {
-	m, deleted, observed := &Match{}, map[model.Identity]bool{}, crossplaneView(state)
+	m := &Match{}
+	deleted := map[model.Identity]bool{}
+	observed := crossplaneView(state)
 	for _, name := range slices.Sorted(maps.Keys(observed)) {
-		if o := observed[name]; d.Desired[name] == nil { // Crossplane also deletes an object without a controller.
-			m.Delete, deleted[model.IdentityOf(o.Ref)] = append(m.Delete, o), true
+		if d.Desired[name] == nil { // Crossplane also deletes an object without a controller.
+			o := observed[name]
+			m.Delete = append(m.Delete, o)
+			deleted[model.IdentityOf(o.Ref)] = true
 		}
 	}
 	refs := make([]dependency.Reference, len(d.Resources))
 	for i, res := range d.Resources {
-		if refs[i] = res.Ref; !deleted[model.IdentityOf(res.Ref)] {
+		refs[i] = res.Ref
+		if !deleted[model.IdentityOf(res.Ref)] {
 			m.Apply = append(m.Apply, res)
 		}
 	}

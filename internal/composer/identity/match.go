@@ -55,7 +55,10 @@ func (d *renderer) match() (*Match, error) {
 		}
 	}
 	for _, o := range d.State.Composed {
-		if desired[model.IdentityOf(o.Ref)] || !d.State.Controls(o.Object) && !o.Restored {
+		if desired[model.IdentityOf(o.Ref)] {
+			continue
+		}
+		if !d.State.Controls(o.Object) && !o.Restored {
 			continue
 		}
 		m.Delete = append(m.Delete, o)
@@ -98,7 +101,10 @@ func ChangesKind(d *model.Draft, o *model.Observation) bool {
 // numbered list. It then replaces nothing.
 func hasShifted(d *model.Draft, res *model.Resource) bool {
 	return slices.ContainsFunc(d.State.Composed, func(o *model.Observation) bool {
-		return model.IdentityOf(o.Ref) == model.IdentityOf(res.Ref) && !o.WasUndesired && (!HasName(o, res.Name) || len(o.Former) > 0)
+		if model.IdentityOf(o.Ref) != model.IdentityOf(res.Ref) || o.WasUndesired {
+			return false
+		}
+		return !HasName(o, res.Name) || len(o.Former) > 0
 	})
 }
 

@@ -54,7 +54,8 @@ type trial struct {
 // propose sets the Name and Former of the observations for the next run.
 func (m *mover) propose(observed []*model.Observation) {
 	for _, o := range observed {
-		o.Name, o.Former = storedName(o), formerEntries(o)
+		o.Name = storedName(o)
+		o.Former = formerEntries(o)
 	}
 	for _, o := range m.movable(observed) {
 		id := model.IdentityOf(o.Ref)
@@ -63,7 +64,8 @@ func (m *mover) propose(observed []*model.Observation) {
 		}
 		if name, ok := m.trials[id]; ok {
 			// The skipped names count too, because the XR can return to a revision that it skipped.
-			o.Name, o.Former = name, formerNames(slices.Concat([]string{o.Name}, m.moves.Chain(o.Name), o.Former), name)
+			o.Former = formerNames(slices.Concat([]string{o.Name}, m.moves.Chain(o.Name), o.Former), name)
+			o.Name = name
 		}
 	}
 }
@@ -93,8 +95,10 @@ func (m *mover) abandonTrials(observed []*model.Observation) (stored []string) {
 func (m *mover) accept(observed []*model.Observation, desired map[string]*fnv1.Resource) bool {
 	accepted := true
 	for _, o := range m.movable(observed) {
-		switch stored := storedName(o); {
-		case o.Name != stored && (desired[stored] != nil || !isKindOf(o, desired[o.Name])):
+		stored := storedName(o)
+		desiresMove := desired[stored] == nil && isKindOf(o, desired[o.Name])
+		switch {
+		case o.Name != stored && !desiresMove:
 			delete(m.trials, model.IdentityOf(o.Ref))
 			accepted = false
 		case o.Name == stored && desired[stored] == nil && m.tryAnother(o, observed, desired):
@@ -107,7 +111,8 @@ func (m *mover) accept(observed []*model.Observation, desired map[string]*fnv1.R
 
 func (m *mover) movable(observed []*model.Observation) (found []*model.Observation) {
 	for _, o := range observed {
-		if (len(o.Former) > 0 || len(m.moves.Chain(o.Name)) > 0) && holdsName(o) {
+		hasOtherNames := len(o.Former) > 0 || len(m.moves.Chain(o.Name)) > 0
+		if hasOtherNames && holdsName(o) {
 			found = append(found, o)
 		}
 	}
@@ -125,7 +130,8 @@ func (m *mover) pathOf(o *model.Observation, observed []*model.Observation) (pat
 			}
 			// An object that is behind this one in the same chain is the one that is blocked.
 			chain := m.moves.Chain(storedName(other))
-			if storedName(other) == name || slices.Contains(chain, name) && !slices.Contains(chain, storedName(o)) {
+			movesThereToo := slices.Contains(chain, name) && !slices.Contains(chain, storedName(o))
+			if storedName(other) == name || movesThereToo {
 				return path[:i], fmt.Sprintf("cannot move to %q, because %s has that resource name or moves to it too: "+
 					"remove the entry from %s, or revert the Composition and prune the object that you do not need", name, other.Ref, v1.AnnotationMoved)
 			}
@@ -143,23 +149,27 @@ func (m *mover) tryAnother(o *model.Observation, observed []*model.Observation, 
 	}
 	names = slices.DeleteFunc(names, func(name string) bool {
 		return slices.ContainsFunc(observed, func(other *model.Observation) bool {
-			return holdsName(other) && (storedName(other) == name || m.trials[model.IdentityOf(other.Ref)] == name)
+			hasName := storedName(other) == name || m.trials[model.IdentityOf(other.Ref)] == name
+			return hasName && holdsName(other)
 		})
 	})
 	id := model.IdentityOf(o.Ref)
-	if slices.ContainsFunc(names, func(name string) bool { return isKindOf(o, desired[name]) && m.try(trial{id, name, true}) }) {
-		return true
+	for _, name := range names {
+		if isKindOf(o, desired[name]) && m.try(trial{id, name, true}) {
+			return true
+		}
 	}
 	// A pipeline may desire a resource only while it observes it.
 	return len(declared) > 0 && slices.Contains(names, declared[0]) && m.try(trial{id, declared[0], false})
 }
 
 func (m *mover) try(t trial) (isNew bool) {
-	if isNew = !m.tried.Has(t); isNew {
-		m.tried.Insert(t)
-		m.trials[t.object] = t.name
+	if m.tried.Has(t) {
+		return false
 	}
-	return isNew
+	m.tried.Insert(t)
+	m.trials[t.object] = t.name
+	return true
 }
 
 func (m *mover) whyUnmoved(o *model.Observation, observed []*model.Observation, desired map[string]*fnv1.Resource) string {
@@ -286,7 +296,8 @@ func (d *renderer) generateName(resourceName, prefix string) string {
 // resource names.
 func SuggestMoves(d *model.Draft, m *Match) xr.Moves {
 	added := slices.DeleteFunc(slices.Clone(m.Apply), func(res *model.Resource) bool { return d.State.ObservedAt(res.Ref) != nil })
-	moves, sources := xr.Moves{}, map[string]int{}
+	moves := xr.Moves{}
+	sources := map[string]int{}
 	for _, o := range m.Delete {
 		kind := o.Ref.GVK.GroupKind()
 		others := slices.ContainsFunc(m.Delete, func(other *model.Observation) bool { return other != o && other.Ref.GVK.GroupKind() == kind })

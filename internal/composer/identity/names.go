@@ -135,7 +135,8 @@ func (d *renderer) earlierReferences(res *model.Resource, refs []dependency.Refe
 			return true
 		case recorded != nil:
 			// Outside of a restore, deleting an object is how a user gives it a new prefix.
-			return recorded[res.Name] != ref.Name || !samePrefix && d.State.XR.StatusShowsComposed()
+			wantsNewPrefix := !samePrefix && d.State.XR.StatusShowsComposed()
+			return recorded[res.Name] != ref.Name || wantsNewPrefix
 		}
 		return !samePrefix
 	})
@@ -191,7 +192,10 @@ func (d *renderer) awaitingAdoption() map[string]dependency.Reference {
 
 // awaitingRestore returns a copy of Missing during a restore. Otherwise, those objects were deleted.
 func awaitingRestore(s *model.State) []dependency.Reference {
-	if len(s.Missing) == 0 || !s.Restore.Granted && composedUnderCurrentUID(s) {
+	if len(s.Missing) == 0 {
+		return nil
+	}
+	if !s.Restore.Granted && composedUnderCurrentUID(s) {
 		return nil
 	}
 	return slices.Clone(s.Missing)
@@ -199,7 +203,8 @@ func awaitingRestore(s *model.State) []dependency.Reference {
 
 // generatedNames returns the value of the XR's generated-names annotation.
 func (d *renderer) generatedNames(awaiting map[string]dependency.Reference) map[string]string {
-	names, recorded := map[string]string{}, d.State.XR.GeneratedNames()
+	names := map[string]string{}
+	recorded := d.State.XR.GeneratedNames()
 	for name, ref := range awaiting {
 		names[name] = ref.Name
 	}
@@ -210,6 +215,7 @@ func (d *renderer) generatedNames(awaiting map[string]dependency.Reference) map[
 		switch {
 		case !res.Generated && res.Object.GetGenerateName() == "":
 			// Some functions return the observed name. It was generated if it has a generateName.
+			continue
 		case res.Err == nil || referenced(res):
 			names[res.Name] = res.Ref.Name
 		case recorded[res.Name] != "":

@@ -51,12 +51,14 @@ func NewNaming(state *model.State, moves xr.Moves) *Naming {
 
 func (n *Naming) propose() {
 	n.mover.propose(n.state.Composed)
-	n.view, n.tried = byAnyName(n.state), nil
+	n.view = byAnyName(n.state)
+	n.tried = nil
 }
 
 // Observed returns the observed state for the next run.
 func (n *Naming) Observed() (*fnv1.State, error) {
-	if n.runs++; n.runs > maxRuns {
+	n.runs++
+	if n.runs > maxRuns {
 		return nil, fmt.Errorf("cannot match the moved resources to the desired state in %d pipeline runs: rename fewer dependent resources at once", maxRuns)
 	}
 	return observedState(n.state, n.view)
@@ -84,7 +86,8 @@ func (n *Naming) accept(desired map[string]*fnv1.Resource, failure error) (done 
 			return true, failure
 		}
 		// The pipeline may need to observe the objects under their stored names.
-		n.failure, n.untested = failure, append(n.untested, n.mover.abandonTrials(observed)...)
+		n.failure = failure
+		n.untested = append(n.untested, n.mover.abandonTrials(observed)...)
 		n.propose()
 		return false, nil
 	}
@@ -92,7 +95,8 @@ func (n *Naming) accept(desired map[string]*fnv1.Resource, failure error) (done 
 	case slices.ContainsFunc(n.tried, func(v view) bool { return maps.Equal(v, next) }):
 		return true, unstableError(n.view, next)
 	case !maps.Equal(next, n.view):
-		n.tried, n.view = append(n.tried, n.view), next
+		n.tried = append(n.tried, n.view)
+		n.view = next
 	case !n.mover.accept(observed, desired):
 		n.propose()
 	case slices.ContainsFunc(observed, func(o *model.Observation) bool { return desired[o.Name] == nil && slices.Contains(n.untested, o.Name) }):
@@ -112,10 +116,12 @@ func unstableError(current, next view) error {
 
 // viewFor returns the view in which each desired object has only the resource names that would write it.
 func viewFor(s *model.State, desired map[string]*fnv1.Resource) view {
-	out, targets := byAnyName(s), targetsOf(s, desired)
+	out := byAnyName(s)
+	targets := targetsOf(s, desired)
 	written := sets.New(slices.Collect(maps.Values(targets))...)
 	maps.DeleteFunc(out, func(name string, o *model.Observation) bool {
-		return written.Has(o) || o.WasUndesired && isKindOf(o, desired[name])
+		hasSuccessor := o.WasUndesired && isKindOf(o, desired[name])
+		return written.Has(o) || hasSuccessor
 	})
 	maps.Copy(out, targets)
 	return out
@@ -132,7 +138,8 @@ func targetsOf(s *model.State, desired map[string]*fnv1.Resource) view {
 		objects[name] = identifyingFields(resource)
 	}
 	d := &renderer{Draft: &model.Draft{State: s, Desired: desired}}
-	counterparts, targets := d.counterparts(objects), view{}
+	counterparts := d.counterparts(objects)
+	targets := view{}
 	for name, object := range objects {
 		_ = d.setName(object, name, counterparts[name]) // Render reports the error.
 		id := model.IdentityOf(d.desiredRef(object))
@@ -145,7 +152,8 @@ func targetsOf(s *model.State, desired map[string]*fnv1.Resource) view {
 
 // identifyingFields avoids the cost of converting the whole resource.
 func identifyingFields(resource *fnv1.Resource) *unstructured.Unstructured {
-	fields, metadata := resource.GetResource().GetFields(), map[string]any{}
+	fields := resource.GetResource().GetFields()
+	metadata := map[string]any{}
 	for _, field := range []string{"name", "generateName", "namespace"} {
 		metadata[field] = fields["metadata"].GetStructValue().GetFields()[field].GetStringValue()
 	}
@@ -181,7 +189,9 @@ func observedState(s *model.State, v view) (*fnv1.State, error) {
 func byName(s *model.State) map[string]*model.Observation {
 	out := make(map[string]*model.Observation, len(s.Composed))
 	for _, o := range s.Composed {
-		if other, ok := out[o.Name]; o.Hidden || ok && other.Object.GetDeletionTimestamp() == nil {
+		other, ok := out[o.Name]
+		nameIsTaken := ok && !other.IsTerminating()
+		if o.Hidden || nameIsTaken {
 			continue
 		}
 		out[o.Name] = o

@@ -56,7 +56,8 @@ func AddWatchedObject(op *opsv1alpha1.Operation, obj *unstructured.Unstructured)
 		RequirementName: opsv1alpha1.RequirementWatchedResource, APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Name: new(obj.GetName()),
 	}
 	if namespace := obj.GetNamespace(); namespace != "" {
-		op.Annotations[opsv1alpha1.AnnotationWatchedNamespace], watched.Namespace = namespace, &namespace
+		op.Annotations[opsv1alpha1.AnnotationWatchedNamespace] = namespace
+		watched.Namespace = &namespace
 	}
 	isReserved := func(r v1.RequiredResourceSelector) bool { return r.RequirementName == watched.RequirementName }
 	for i := range op.Spec.Pipeline {

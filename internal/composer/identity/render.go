@@ -47,11 +47,13 @@ func (d *renderer) render() error {
 // metadata.name or an object takes back one that had its resource name, and that no other resource uses.
 func (d *renderer) counterparts(objects map[string]*unstructured.Unstructured) map[string]*model.Observation {
 	d.named = d.namesOf(objects)
-	out, used := d.holders(), map[*model.Observation]bool{}
+	out := d.holders()
+	used := map[*model.Observation]bool{}
 	var vacant []string
 	for name, object := range objects {
 		o := d.counterpart(name, object, out[name])
-		if out[name] = o; o != nil && d.isSameObject(object, o) {
+		out[name] = o
+		if o != nil && d.isSameObject(object, o) {
 			used[o] = true
 		} else if object.GetName() == "" {
 			vacant = append(vacant, name)
@@ -63,7 +65,8 @@ func (d *renderer) counterparts(objects map[string]*unstructured.Unstructured) m
 			return d.canReturn(o, name) && !used[o] && d.isSameObject(objects[name], o)
 		})
 		if i >= 0 {
-			out[name], used[d.State.Composed[i]] = d.State.Composed[i], true
+			out[name] = d.State.Composed[i]
+			used[d.State.Composed[i]] = true
 		}
 	}
 	return out
@@ -76,7 +79,8 @@ func (d *renderer) canReturn(o *model.Observation, name string) bool {
 		return o.Object.GetDeletionTimestamp() == nil
 	}
 	own := d.Desired[o.Name]
-	return slices.Contains(FormerNames(o), name) && holdsName(o) && (own == nil || isKindOf(o, own))
+	changesKind := own != nil && !isKindOf(o, own)
+	return slices.Contains(FormerNames(o), name) && holdsName(o) && !changesKind
 }
 
 // counterpart returns the observation that a desired object corresponds to, or nil. After a
@@ -174,7 +178,8 @@ func (d *renderer) desiredRefFor(object *unstructured.Unstructured, observed *mo
 // setName uses the observed name, then the desired name, then a generated one. The observed name
 // wins because renaming would replace the object and lose its data.
 func (d *renderer) setName(object *unstructured.Unstructured, name string, observed *model.Observation) error {
-	generated, prefix := object.GetName() == "", d.prefix(object)
+	generated := object.GetName() == ""
+	prefix := d.prefix(object)
 	if observed != nil && d.isSameObject(object, observed) {
 		d.keepName(object, name, observed)
 	} else if generated {
@@ -207,7 +212,8 @@ func inheritedName(object *unstructured.Unstructured, observed *model.Observatio
 // isSameObject reports whether the desired object is the observed one. They can differ if a
 // function numbers its resources and the numbers shift. Objects are then matched by metadata.name.
 func (d *renderer) isSameObject(object *unstructured.Unstructured, observed *model.Observation) bool {
-	observedID, desiredID := model.IdentityOf(observed.Ref), model.IdentityOf(d.desiredRefFor(object, observed))
+	observedID := model.IdentityOf(observed.Ref)
+	desiredID := model.IdentityOf(d.desiredRefFor(object, observed))
 	switch {
 	case observedID.Kind != desiredID.Kind:
 		return false
@@ -227,7 +233,8 @@ func (d *renderer) isSameObject(object *unstructured.Unstructured, observed *mod
 // keepName copies the observed name and generateName, and the namespace if the XR is
 // cluster-scoped.
 func (d *renderer) keepName(object *unstructured.Unstructured, name string, observed *model.Observation) {
-	current, desiredRef := observed.Ref, d.desiredRefFor(object, observed)
+	current := observed.Ref
+	desiredRef := d.desiredRefFor(object, observed)
 	if desiredRef.Name != "" && model.IdentityOf(desiredRef) != model.IdentityOf(current) {
 		d.warn(ReasonRenameIgnored, "resource %q cannot be renamed to %s; keeping %s", name, desiredRef, current)
 	}
@@ -306,7 +313,8 @@ func (d *renderer) setLabels(metadata map[string]any) error {
 	labels := map[string]string{v1.LabelComposite: d.State.XR.CompositeLabel()}
 	xrLabels := d.State.XR.GetLabels()
 	if xrLabels[v1.LabelClaimName] != "" && xrLabels[v1.LabelClaimNamespace] != "" {
-		labels[v1.LabelClaimName], labels[v1.LabelClaimNamespace] = xrLabels[v1.LabelClaimName], xrLabels[v1.LabelClaimNamespace]
+		labels[v1.LabelClaimName] = xrLabels[v1.LabelClaimName]
+		labels[v1.LabelClaimNamespace] = xrLabels[v1.LabelClaimNamespace]
 	}
 	unstructured.RemoveNestedField(metadata, "labels", xr.LabelTeardownGuard) // Functions echo observed labels.
 	if d.State.Guarded {

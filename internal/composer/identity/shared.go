@@ -66,7 +66,8 @@ func (d *renderer) share(group []*model.Resource) error {
 	var names []string
 	for _, res := range group {
 		if res != primary {
-			res.SameAs, names = primary, append(names, res.Name)
+			res.SameAs = primary
+			names = append(names, res.Name)
 		}
 	}
 	return setList(primary, v1.AnnotationSharedResourceNames, names)
