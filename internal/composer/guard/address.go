@@ -43,7 +43,8 @@ func (u Update) CheckAddress(defaults model.ConfigDefaults) (v AddressVerdict) {
 	}
 	for _, part := range protect.AddressOf(u.Live) {
 		value, found, _ := unstructured.NestedFieldNoCopy(u.Desired.Object, part.Path...)
-		if found && (value == nil || value == "") && part.In(u.Live) != "" {
+		isEmpty := value == nil || value == ""
+		if found && isEmpty && part.In(u.Live) != "" {
 			v.Ignored = append(v.Ignored, Change{AddressPart: part, From: part.In(u.Live)})
 		}
 	}
@@ -93,7 +94,9 @@ func (u Update) removes(part *protect.AddressPart) bool {
 	}
 	return slices.ContainsFunc(xr.ManagedFields(u.Live), func(e xr.ManagedFieldsEntry) bool {
 		composedClientSide := e.Manager == v1.ClientSideManager && e.Owns("metadata", "annotations", v1.AnnotationCompositionResourceName)
-		return (e.Applied && v1.IsOwner(e.Manager) || composedClientSide) && e.Owns(part.Path...)
+		composedServerSide := e.Applied && v1.IsOwner(e.Manager)
+		composed := composedServerSide || composedClientSide
+		return composed && e.Owns(part.Path...)
 	})
 }
 

@@ -102,7 +102,10 @@ func (e Existing) MustNotApply() bool {
 // name any Secret, so it must be the XR's own, or a connection Secret that lost its owner references
 // in a restore.
 func (e Existing) MayPublishTo() bool {
-	return e.Controls(e.Object) || !e.IsForeign(e.Object) && e.Object.Object["type"] == xr.SecretTypeConnection
+	if e.Controls(e.Object) {
+		return true
+	}
+	return !e.IsForeign(e.Object) && e.Object.Object["type"] == xr.SecretTypeConnection
 }
 
 // CheckSecretProof returns an error if a tenant may have named another XR's orphaned Secret. A claim
