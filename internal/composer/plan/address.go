@@ -25,7 +25,8 @@ func (p *planner) checkAddresses(updates []model.Overwrite) (a addresses) {
 		update := guard.Update{Live: u.Live, Desired: u.Object}
 		verdict := update.CheckAddress(p.Observed.ConfigDefaults)
 		dropsName := update.DropsName()
-		if verdict.IsZero() && !dropsName || !p.guardsAddress(u) {
+		keepsAddress := verdict.IsZero() && !dropsName
+		if keepsAddress || !p.guardsAddress(u) {
 			continue
 		}
 		a.keepsNames = a.keepsNames || dropsName

@@ -36,7 +36,8 @@ func (o *omission) top() *model.Observation { return o.nodes[0].Observation }
 func (p *planner) decideDeletions(undesired []*model.Observation) (*model.Deletions, []omission) {
 	d := &model.Deletions{Facts: p.gatherFacts(undesired), Undesired: p.Delete, Nested: p.nestedWithHolds()}
 	if p.Job.IsPreview() { // A preview decides as if the grace period had passed, and all watches were current.
-		d.Decision, d.SuggestedMoves = hold.Decide(d.Facts), identity.SuggestMoves(p.Desired.Draft, p.Match)
+		d.Decision = hold.Decide(d.Facts)
+		d.SuggestedMoves = identity.SuggestMoves(p.Desired.Draft, p.Match)
 	} else {
 		d.Decision = p.decideInTime(d.Facts)
 	}
@@ -60,7 +61,8 @@ func (p *planner) decideInTime(facts model.DeletionFacts) model.Decision {
 	p.addGracePeriods(facts.Candidates)
 	decision := hold.Decide(facts)
 	// No crash must hide a deletion from a rollout. A teardown must not depend on a writable status.
-	if unlisted := slices.DeleteFunc(dueOf(facts, decision), p.isListed()); len(unlisted) > 0 && !facts.Teardown {
+	unlisted := slices.DeleteFunc(dueOf(facts, decision), p.listedInStatus().Has)
+	if len(unlisted) > 0 && !facts.Teardown {
 		p.wakeIn(minDelay)
 		decision = postpone(facts, unlisted, "")
 	}
@@ -90,7 +92,8 @@ func (p *planner) addGracePeriods(candidates []model.Candidate) {
 	queue.Update(omitted, p.Job.Revision.Name, p.Now)
 	p.wakeAt(queue.Deadline(p.Job.GracePeriod))
 	for i, c := range candidates {
-		if candidates[i].InGracePeriod = queue.InGracePeriod(c.Objects[0].UID, p.Job.GracePeriod); c.Unknown != "" {
+		candidates[i].InGracePeriod = queue.InGracePeriod(c.Objects[0].UID, p.Job.GracePeriod)
+		if c.Unknown != "" {
 			p.wakeIn(unknownRetryDelay)
 		}
 		if c.Incomplete != "" && !p.Job.XR.HasCondition(commonv1.TypeDeletionsHeld) {
@@ -99,12 +102,12 @@ func (p *planner) addGracePeriods(candidates []model.Candidate) {
 	}
 }
 
-func (p *planner) isListed() func(types.UID) bool {
+func (p *planner) listedInStatus() sets.Set[types.UID] {
 	listed := sets.New[types.UID]()
 	for _, d := range p.Job.XR.Records().Deletions {
 		listed.Insert(d.UID)
 	}
-	return listed.Has
+	return listed
 }
 
 func dueOf(facts model.DeletionFacts, decision model.Decision) (due []types.UID) {
@@ -121,7 +124,8 @@ func postpone(facts model.DeletionFacts, objects []types.UID, lag string) model.
 	postponed := sets.New(objects...)
 	for i := range facts.Candidates {
 		if c := &facts.Candidates[i]; postponed.Has(c.Objects[0].UID) {
-			c.InGracePeriod, c.Incomplete = true, lag
+			c.InGracePeriod = true
+			c.Incomplete = lag
 		}
 	}
 	return hold.Decide(facts)
@@ -138,7 +142,11 @@ func (p *planner) nestedWithHolds() (nested []xr.XR) {
 
 // endsTeardown applies the checks of a deletion to the pipeline run that ends a teardown.
 func (p *planner) endsTeardown(deletions *model.Deletions) (ends bool) {
-	if p.Job.XR.IsDeleting() && !p.Job.IsPreview() && len(p.Apply)+len(p.Delete)+len(p.Observed.Controlled())+len(p.Desired.Pipeline.Withheld) == 0 {
+	if !p.Job.XR.IsDeleting() || p.Job.IsPreview() {
+		return false
+	}
+	nothingRemains := len(p.Apply) == 0 && len(p.Delete) == 0 && len(p.Observed.Controlled()) == 0
+	if nothingRemains && len(p.Desired.Pipeline.Withheld) == 0 {
 		ends, deletions.EndDelayed = p.verify(&p.Memory.Deletions.GracePeriods, model.Irreversible{})
 	}
 	return ends

@@ -32,7 +32,10 @@ func (p *planner) gatherFacts(undesired []*model.Observation) model.DeletionFact
 	if len(undesired) == 0 {
 		return in
 	}
-	in.Teardown, in.Previous, in.Confirmed, in.Remaining = x.IsDeleting(), p.Job.Hold, xr.PruneEntries(x.Unstructured), model.Sharers{}
+	in.Teardown = x.IsDeleting()
+	in.Previous = p.Job.Hold
+	in.Confirmed = xr.PruneEntries(x.Unstructured)
+	in.Remaining = model.Sharers{}
 	in.Next = xr.Hold{ID: p.HoldID, XR: xr.IDOf(x.Unstructured), Composition: p.Job.Revision.Labels[v1.LabelCompositionName]}
 	starts := map[types.UID]time.Time{}
 	for _, d := range x.Records().Deletions {
@@ -79,7 +82,8 @@ func (p *planner) candidateFor(o *model.Observation) model.Candidate {
 	held := map[types.UID]xr.HoldReason{}
 	for _, n := range tree.Nodes {
 		object := p.objectFor(n)
-		if object.Reason = held[object.UID]; n.Parent != nil {
+		object.Reason = held[object.UID]
+		if n.Parent != nil {
 			object.Below = o.Object.GetUID()
 		}
 		c.Objects = append(c.Objects, object)
@@ -87,7 +91,9 @@ func (p *planner) candidateFor(o *model.Observation) model.Candidate {
 			held[r.UID] = r.Reason
 		}
 	}
-	if listed := p.Job.Hold.Resource(o.Object.GetUID()); identity.ChangesKind(p.Desired.Draft, o) || listed.Replaced || listed.Reason == xr.HoldReplaced {
+	listed := p.Job.Hold.Resource(o.Object.GetUID())
+	wasReplaced := listed.Replaced || listed.Reason == xr.HoldReplaced
+	if wasReplaced || identity.ChangesKind(p.Desired.Draft, o) {
 		markReplaced(&c.Objects[0], o)
 	}
 	return c
@@ -113,7 +119,8 @@ func (p *planner) objectFor(n *model.Node) model.ObjectFacts {
 		o.ExternalName = guard.ExternalNameOf(n.Object)
 	}
 	if isUsage(n.Observation) {
-		o.Using, o.Used = usageObject(n.Observation, "by"), usageObject(n.Observation, "of")
+		o.Using = usageObject(n.Observation, "by")
+		o.Used = usageObject(n.Observation, "of")
 	}
 	return o
 }
@@ -142,9 +149,11 @@ func (p *planner) incompleteFor(o *model.Observation) string {
 // addRemaining adds the facts about the objects under the root XR that this XR does not delete.
 func (p *planner) addRemaining(in *model.DeletionFacts) {
 	p.addDesired(in)
-	in.Root, in.Reverted = p.Job.XR.GetUID(), slices.ContainsFunc(p.staying(), p.isReverted)
+	in.Root = p.Job.XR.GetUID()
+	in.Reverted = slices.ContainsFunc(p.staying(), p.isReverted)
 	for _, ancestor := range p.around.Ancestors.Objects {
-		in.Root, in.Confirmed = ancestor.Object.GetUID(), append(in.Confirmed, xr.PruneEntries(ancestor.Object)...)
+		in.Root = ancestor.Object.GetUID()
+		in.Confirmed = append(in.Confirmed, xr.PruneEntries(ancestor.Object)...)
 	}
 	in.Elsewhere = map[types.UID][]time.Time{}
 	for _, c := range in.Candidates {
@@ -199,11 +208,14 @@ func (p *planner) addUncomposed(in *model.DeletionFacts, ref dependency.Referenc
 
 // isReverted reports whether an object that is not undesired was held, and has not been detached by a prune.
 func (p *planner) isReverted(o *model.Observation) bool {
+	if !p.Job.Hold.Lists(o.Object.GetUID()) {
+		return false
+	}
 	isDetached := p.Observed.HasDetached(o.Object) && !p.Observed.Controls(o.Object)
-	return p.Job.Hold.Lists(o.Object.GetUID()) && (!isDetached || p.desiredAs(o) != nil)
+	return !isDetached || p.desiredAs(o) != nil
 }
 
-// isPausedElsewhere reports whether another XR holds the object and it is model.ObjectFacts.PausedUnprotected.
+// isPausedElsewhere reports whether the hold of another XR has paused the unprotected object.
 func (p *planner) isPausedElsewhere(n *model.Node) bool {
 	return n.Parent != nil && n.IsMarkedHeld() && xr.Of(n.Parent.Object).OwnHold().Lists(n.Object.GetUID()) && p.objectFor(n).PausedUnprotected
 }
@@ -218,7 +230,8 @@ func (p *planner) addOmissions(in *model.DeletionFacts, nodes []*model.Node) {
 		x := xr.Of(n.Object)
 		in.Window = max(in.Window, p.around.GracePeriods[x.CompositionRevisionRef()])
 		for _, d := range x.Records().Deletions {
-			if d.Of == "" && d.Protected && (d.State != xr.DeletionDone || d.Effect == xr.EffectOrphans) {
+			dataExists := d.State != xr.DeletionDone || d.Effect == xr.EffectOrphans
+			if d.Of == "" && d.Protected && dataExists {
 				in.Elsewhere[x.GetUID()] = append(in.Elsewhere[x.GetUID()], d.StartedAt.Time)
 			}
 		}
@@ -236,9 +249,11 @@ func (p *planner) addUnknown(in model.DeletionFacts) {
 	for i := range in.Candidates {
 		c := &in.Candidates[i]
 		if slices.ContainsFunc(c.Objects, mayHaveData) || in.Previous.Lists(c.Objects[0].UID) {
-			c.Unknown = cmp.Or(c.Unknown, unknown("the other resources under its root XR", p.around.Remaining.Err))
+			cause := unknown("the other resources under its root XR", p.around.Remaining.Err)
+			c.Unknown = cmp.Or(c.Unknown, cause)
 		}
-		c.Incomplete, c.Unknown = cmp.Or(c.Incomplete, incomplete), cmp.Or(c.Unknown, unknownXRD)
+		c.Incomplete = cmp.Or(c.Incomplete, incomplete)
+		c.Unknown = cmp.Or(c.Unknown, unknownXRD)
 	}
 }
 
@@ -282,7 +297,8 @@ func (p *planner) schemaSources() []dependency.Reference {
 		refs = append(refs, o.Ref)
 	}
 	for _, ancestor := range p.around.Ancestors.Objects {
-		refs = append(append(refs, model.ParentRef(ancestor.Object)), model.StoredRefs(ancestor.Object)...)
+		refs = append(refs, model.ParentRef(ancestor.Object))
+		refs = append(refs, model.StoredRefs(ancestor.Object)...)
 	}
 	return refs
 }

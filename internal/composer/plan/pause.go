@@ -23,13 +23,20 @@ import (
 func (p *planner) syncSharers(o omission) (steps []model.Step, ready bool) {
 	ready = true
 	for i, n := range o.nodes {
-		switch r := o.Resources[i]; {
-		case xr.IsPausedByHold(n.Object):
+		r := o.Resources[i]
+		if xr.IsPausedByHold(n.Object) {
 			if o.IsDue() && r.Effect == xr.EffectDestroys && !p.Job.XR.IsDeleting() {
-				steps, ready = append(steps, o.step("pause or resume", n, nil, update(n.Observation, identity.PausePatch(false)))), false
+				steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, identity.PausePatch(false))))
+				ready = false
 			}
-		case r.SharedWith == "", !o.NeedsConsent, o.IsDue(), xr.Of(n.Object).Paused():
-		case n.Parent == nil || p.Job.XR.OwnHold().Lists(r.UID): // A nested XR resumes what no status lists.
+			continue
+		}
+		isHeldSharer := r.SharedWith != "" && o.NeedsConsent && !o.IsDue()
+		if !isHeldSharer || xr.Of(n.Object).Paused() {
+			continue
+		}
+		// A nested XR would resume its object unless this XR's status already lists it.
+		if n.Parent == nil || p.Job.XR.OwnHold().Lists(r.UID) {
 			steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, identity.PausePatch(true))))
 		}
 	}
@@ -40,7 +47,8 @@ func (p *planner) syncSharers(o omission) (steps []model.Step, ready bool) {
 // holds them.
 func (p *planner) resumes() (steps []model.Step) {
 	for _, o := range p.Observed.Composed {
-		if !xr.IsPausedByHold(o.Object) && !p.hasMark(o) || slices.Contains(p.Delete, o) {
+		wasHeld := xr.IsPausedByHold(o.Object) || p.hasMark(o)
+		if !wasHeld || slices.Contains(p.Delete, o) {
 			continue
 		}
 		if writes, err := p.resume(o); len(writes) > 0 || err != nil {

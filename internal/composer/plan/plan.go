@@ -59,7 +59,8 @@ func Make(in Input) (model.Plan, error) {
 	if err := guard.Refuse(checked.refusals); err != nil {
 		return model.Plan{Memory: in.Memory}, err
 	}
-	undesired, overwrites := p.undesired(), p.mayBeDestructive(updates)
+	undesired := p.undesired()
+	overwrites := p.mayBeDestructive(updates)
 	if needs := p.needs(undesired, overwrites); needs != nil && in.Surroundings == nil {
 		return model.Plan{Needs: needs, Memory: in.Memory}, nil
 	}
@@ -73,12 +74,22 @@ func Make(in Input) (model.Plan, error) {
 	}
 	p.Memory.Deletions.Record(deletions.Decision)
 
+	removals := p.removals(deletions, omissions) // It can set p.wait.wake.
 	plan := model.Plan{
-		Memory: p.Memory, Deletions: deletions, Removals: p.removals(deletions, omissions), References: p.references(omissions),
-		Apply: p.Apply, Guards: guards, Resumes: p.resumes(), Secret: p.connectionSecret(),
-		EndsTeardown: ends, EndsReselection: p.endsReselection(deletions), Warnings: p.redacted(slices.Concat(checked.warnings, p.warnings())),
+		Memory:          p.Memory,
+		Deletions:       deletions,
+		Removals:        removals,
+		References:      p.references(omissions),
+		Apply:           p.Apply,
+		Guards:          guards,
+		Resumes:         p.resumes(),
+		Secret:          p.connectionSecret(),
+		EndsTeardown:    ends,
+		EndsReselection: p.endsReselection(deletions),
+		Warnings:        p.redacted(slices.Concat(checked.warnings, p.warnings())),
 	}
-	plan.Dependencies, plan.Wake = p.dependencies(plan.Secret), p.wait.wake
+	plan.Dependencies = p.dependencies(plan.Secret)
+	plan.Wake = p.wait.wake
 	return plan, nil
 }
 
@@ -92,7 +103,8 @@ func AsCrossplane(v *model.Values) model.Plan {
 func (p *planner) undesired() []*model.Observation {
 	undesired := slices.DeleteFunc(slices.Clone(p.Delete), func(o *model.Observation) bool {
 		// In a teardown, an object may manage the data of its successor, which the teardown has yet to save.
-		return o.IsTerminating() || p.Job.XR.IsDeleting() && identity.DesiresName(p.Desired.Draft, o)
+		hasSuccessorInTeardown := p.Job.XR.IsDeleting() && identity.DesiresName(p.Desired.Draft, o)
+		return o.IsTerminating() || hasSuccessorInTeardown
 	})
 	slices.SortFunc(undesired, func(a, b *model.Observation) int { return strings.Compare(a.Ref.String(), b.Ref.String()) })
 	return undesired
@@ -108,7 +120,8 @@ func (p *planner) staying() []*model.Observation {
 func (p *planner) needs(undesired []*model.Observation, overwrites []model.Overwrite) *model.Needs {
 	needs := model.Needs{Updates: overwrites}
 	if len(undesired) > 0 && !p.Job.XR.IsDeleting() {
-		needs.Undesired, needs.Staying = undesired, p.staying()
+		needs.Undesired = undesired
+		needs.Staying = p.staying()
 	}
 	for _, o := range p.Delete {
 		if isComposedUsage(o) {
@@ -138,8 +151,13 @@ func (p *planner) desiredAs(o *model.Observation) *model.Resource {
 
 // references also records the names of the objects that a hold keeps, for a backup and restore.
 func (p *planner) references(omissions []omission) model.References {
+	if p.Job.IsPreview() {
+		return p.References
+	}
 	for _, o := range omissions {
-		if top := o.top(); !p.Job.IsPreview() && (o.NeedsConsent || top.Restored) && !o.IsDue() && !identity.DesiresName(p.Desired.Draft, top) {
+		top := o.top()
+		mustSurviveRestore := o.NeedsConsent || top.Restored
+		if mustSurviveRestore && !o.IsDue() && !identity.DesiresName(p.Desired.Draft, top) {
 			p.GeneratedNames[top.Name] = top.Ref.Name
 		}
 	}

@@ -27,7 +27,8 @@ import (
 // detach Secrets. The deletion therefore follows a read of every change, and an interrupted preparation continues
 // where it stopped.
 func (p *planner) prepare(o omission) (steps []model.Step, ready bool) {
-	if steps, ready = p.syncSharers(o); !ready || !o.IsDue() || !o.NeedsConsent {
+	steps, ready = p.syncSharers(o)
+	if !ready || !o.IsDue() || !o.NeedsConsent {
 		return steps, ready
 	}
 	aboveOrphan := o.above(func(r xr.HeldResource) bool { return r.Effect == xr.EffectOrphans })
@@ -43,7 +44,8 @@ func (p *planner) prepare(o omission) (steps []model.Step, ready bool) {
 	for i, n := range o.nodes {
 		if o.Resources[i].Effect == xr.EffectOrphans {
 			write, err := orphan(n.Observation)
-			steps, ready = append(steps, o.step("orphan", n, err, write)), ready && write.Op == model.DetachSecret
+			steps = append(steps, o.step("orphan", n, err, write))
+			ready = ready && write.Op == model.DetachSecret
 		}
 	}
 	return steps, ready
@@ -60,7 +62,10 @@ func (o *omission) step(action string, n *model.Node, err error, writes ...model
 func (o *omission) above(matches func(xr.HeldResource) bool) map[*model.Node]bool {
 	found := map[*model.Node]bool{}
 	for i, n := range o.nodes {
-		for parent := n.Parent; parent != nil && matches(o.Resources[i]); parent = parent.Parent {
+		if n.Parent == nil || !matches(o.Resources[i]) {
+			continue
+		}
+		for parent := n.Parent; parent != nil; parent = parent.Parent {
 			found[parent] = true
 		}
 	}
@@ -106,6 +111,13 @@ func orphan(o *model.Observation) (model.Write, error) {
 // cannot delete a grant without its database, but can delete the database's owner only afterwards.
 const waveDelay = 10 * time.Second
 
+// The waves of a prune. Every other deletion is in the first.
+const (
+	waveFirst = iota
+	waveData
+	waveLast
+)
+
 // inWaves deletes the due objects. Those of a confirmed hold go in three waves: managed resources and
 // XRs without protected data, those with it, and the other objects, which they may need.
 func (p *planner) inWaves(deletions *model.Deletions, free, confirmed []*model.Observation) []model.Step {
@@ -113,8 +125,10 @@ func (p *planner) inWaves(deletions *model.Deletions, free, confirmed []*model.O
 	for i := range steps {
 		step := &steps[i]
 		since := step.Object.Object.GetDeletionTimestamp()
-		step.DelaysNextWave = step.Object.IsMarkedHeld() && protect.IsManaged(step.Object.Object) && (since == nil || p.Now.Sub(since.Time) < waveDelay)
-		if step.InPrune = slices.Contains(confirmed, step.Object); step.InPrune {
+		delayHasPassed := since != nil && p.Now.Sub(since.Time) >= waveDelay
+		step.DelaysNextWave = step.Object.IsMarkedHeld() && protect.IsManaged(step.Object.Object) && !delayHasPassed
+		step.InPrune = slices.Contains(confirmed, step.Object)
+		if step.InPrune {
 			step.Wave = waveOf(deletions.Hold, step.Object)
 		}
 	}
@@ -128,13 +142,13 @@ func waveOf(held *xr.Hold, o *model.Observation) int {
 	}
 	switch {
 	case !held.Lists(o.Object.GetUID()), isUsage(o):
-		return 0
+		return waveFirst
 	case !needsCredentials(o.Object):
-		return 2
+		return waveLast
 	case slices.ContainsFunc(held.Resources, isItsData):
-		return 1
+		return waveData
 	}
-	return 0
+	return waveFirst
 }
 
 // withoutCredentials removes the credentials from the confirmed objects, for as long as a held managed resource
@@ -145,12 +159,20 @@ func (p *planner) withoutCredentials(deletions *model.Deletions, confirmed []*mo
 	waits := slices.ContainsFunc(p.around.Referenced, func(n *model.Node) bool { return isBeingPruned(n, deletions.Facts.Confirmed) })
 	using := sets.New[string]()
 	for _, o := range p.Delete {
-		if waits = waits || (isHeld(o) || o.IsMarkedHeld()) && needsCredentials(o.Object); isUsage(o) {
+		wasHeld := isHeld(o) || o.IsMarkedHeld()
+		if wasHeld && needsCredentials(o.Object) {
+			waits = true
+		}
+		if isUsage(o) {
 			using.Insert(usageObject(o, "by"))
 		}
 	}
+	if !waits {
+		return confirmed
+	}
 	return slices.DeleteFunc(confirmed, func(o *model.Observation) bool {
-		return waits && isHeld(o) && credentialKind.MatchString(o.Ref.GVK.Kind) && !needsCredentials(o.Object) && !using.Has(xr.IDOf(o.Object).String())
+		isCredential := credentialKind.MatchString(o.Ref.GVK.Kind) && !needsCredentials(o.Object)
+		return isCredential && isHeld(o) && !using.Has(xr.IDOf(o.Object).String())
 	})
 }
 
@@ -168,5 +190,6 @@ func isBeingPruned(n *model.Node, confirmed []string) bool {
 		return false
 	}
 	held := xr.Of(n.Parent.Object).OwnHold()
-	return n.IsTerminating() || held.Lists(n.Object.GetUID()) && slices.Contains(confirmed, held.ID)
+	inConfirmedHold := held.Lists(n.Object.GetUID()) && slices.Contains(confirmed, held.ID)
+	return n.IsTerminating() || inConfirmedHold
 }

@@ -39,8 +39,11 @@ func (p *planner) removals(deletions *model.Deletions, omissions []omission) (st
 			continue
 		}
 		preparations, ready := p.prepare(o)
-		switch steps = append(steps, preparations...); {
-		case !o.IsDue():
+		steps = append(steps, preparations...)
+		if !o.IsDue() {
+			continue
+		}
+		switch {
 		case !ready:
 			prepared = false
 		case o.NeedsConsent:
@@ -53,7 +56,8 @@ func (p *planner) removals(deletions *model.Deletions, omissions []omission) (st
 		confirmed = nil
 		p.wakeIn(model.RetryDelay)
 	}
-	return append(steps, p.inWaves(deletions, free, p.withoutCredentials(deletions, confirmed))...)
+	confirmed = p.withoutCredentials(deletions, confirmed)
+	return append(steps, p.inWaves(deletions, free, confirmed)...)
 }
 
 // keep ties an undesired object, and its hold, to the XR across a backup and restore. It adopts a restored object
@@ -89,7 +93,8 @@ func (p *planner) deleteAll(objects []*model.Observation) []model.Step {
 	steps := make([]model.Step, len(objects))
 	for i, o := range objects {
 		step := &steps[i]
-		step.Object, step.Failure = o, fmt.Sprintf("resource %q: cannot delete %s, which is no longer desired", o.Name, o.Ref)
+		step.Object = o
+		step.Failure = fmt.Sprintf("resource %q: cannot delete %s, which is no longer desired", o.Name, o.Ref)
 		step.Writes, step.Err = p.detachUsage(o)
 		step.Writes = append(step.Writes, deleteWrites(&p.Job, model.Delete, o)...)
 	}
@@ -108,7 +113,8 @@ func deleteOptions(job *model.Job, obj *unstructured.Unstructured) metav1.Delete
 	options := *metav1.NewPreconditionDeleteOptions(string(obj.GetUID()))
 	options.PropagationPolicy = new(metav1.DeletePropagationForeground)
 	if needsDependents(job, obj) {
-		options.PropagationPolicy, options.GracePeriodSeconds = new(metav1.DeletePropagationBackground), new(int64(0))
+		options.PropagationPolicy = new(metav1.DeletePropagationBackground)
+		options.GracePeriodSeconds = new(int64(0))
 	}
 	return options
 }

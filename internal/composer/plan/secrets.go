@@ -34,7 +34,8 @@ func (p *planner) connectionSecret() *model.Resource {
 		secret.Err = errors.New("spec.writeConnectionSecretToRef has no namespace: set one, or set writeConnectionSecretsToNamespace in the Composition")
 		return secret
 	}
-	data, keys := map[string]any{}, p.Job.XRD.Spec.ConnectionSecretKeys
+	data := map[string]any{}
+	keys := p.Job.XRD.Spec.ConnectionSecretKeys
 	for key, value := range p.Desired.Pipeline.Desired.GetComposite().GetConnectionDetails() {
 		if len(keys) == 0 || slices.Contains(keys, key) {
 			data[key] = base64.StdEncoding.EncodeToString(value)
@@ -81,7 +82,8 @@ func (p *planner) redacted(warnings []pipeline.Result) []pipeline.Result {
 func (p *planner) warnOfNewSecrets(o *model.Observation) (warnings []pipeline.Result) {
 	old, _ := protect.ConnectionSecret(o.Object)
 	for _, res := range p.Apply {
-		replaces := identity.HasName(o, res.Name) && identity.ChangesKind(p.Desired.Draft, o) || protect.ExternalOf(res.Object).MayBe(protect.ExternalOf(o.Object))
+		changesKind := identity.HasName(o, res.Name) && identity.ChangesKind(p.Desired.Draft, o)
+		replaces := changesKind || protect.ExternalOf(res.Object).MayBe(protect.ExternalOf(o.Object))
 		if secret, ok := protect.ConnectionSecret(res.Object); replaces && ok && secret != old && p.Observed.ObservedAt(res.Ref) == nil {
 			warnings = append(warnings, pipeline.Warningf(ReasonUnpublished, "resource %q replaces %s, but has the connection Secret %q instead of %q: "+
 				"copy the Secret first, or the provider may reset its password", res.Name, o.Ref, secret, old))

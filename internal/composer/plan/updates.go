@@ -37,7 +37,8 @@ func (p *planner) mayBeDestructive(updates []model.Overwrite) (found []model.Ove
 
 // decideUpdates returns model.Guards.Updates, and updates the grace periods in the memory.
 func (p *planner) decideUpdates(overwrites []model.Overwrite) map[types.UID]error {
-	verdicts, periods := map[types.UID]error{}, &p.Memory.Updates
+	verdicts := map[types.UID]error{}
+	periods := &p.Memory.Updates
 	var waiting []types.UID
 	for _, u := range overwrites {
 		switch uid := u.Live.GetUID(); {
@@ -48,7 +49,8 @@ func (p *planner) decideUpdates(overwrites []model.Overwrite) map[types.UID]erro
 		case len(p.Desired.Pipeline.Withheld) > 0: // The grace period starts once the pipeline has its input.
 			verdicts[uid] = model.ErrWaiting
 		default:
-			verdicts[uid], waiting = model.ErrWaiting, append(waiting, uid)
+			verdicts[uid] = model.ErrWaiting
+			waiting = append(waiting, uid)
 		}
 	}
 	periods.Update(waiting, p.Now)

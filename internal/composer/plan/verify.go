@@ -24,7 +24,8 @@ type waiting struct {
 }
 
 func (p *planner) wakeAt(at time.Time) {
-	if !at.IsZero() && (p.wait.wake.IsZero() || at.Before(p.wait.wake)) {
+	isEarliest := p.wait.wake.IsZero() || at.Before(p.wait.wake)
+	if !at.IsZero() && isEarliest {
 		p.wait.wake = at
 	}
 }
@@ -37,7 +38,8 @@ func (p *planner) verify(periods *model.GracePeriods, due model.Irreversible) (v
 	switch c := p.Verification; {
 	case c == nil:
 		all := cmp.Or(p.wait.irreversible, &model.Irreversible{})
-		all.Deletions, all.Updates = append(all.Deletions, due.Deletions...), append(all.Updates, due.Updates...)
+		all.Deletions = append(all.Deletions, due.Deletions...)
+		all.Updates = append(all.Updates, due.Updates...)
 		if since := periods.DueSince(slices.Concat(due.Deletions, due.Updates), p.Job.GracePeriod); since.After(all.Since) {
 			all.Since = since
 		}
@@ -45,8 +47,11 @@ func (p *planner) verify(periods *model.GracePeriods, due model.Irreversible) (v
 		return false, ""
 	case c.Lag != "":
 		periods.Stall()
-	case !periods.Resume(c.At) && c.Current:
-		return true, ""
+	default:
+		restarted := periods.Resume(c.At)
+		if c.Current && !restarted {
+			return true, ""
+		}
 	}
 	p.wakeAt(p.Verification.At.Add(model.RetryDelay))
 	return false, p.Verification.Lag
