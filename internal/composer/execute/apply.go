@@ -86,12 +86,17 @@ type task struct {
 // apply applies every planned resource. It continues after an error, so that a consequent failure
 // cannot hide the root cause. Results are reported in plan order, whichever request ends first.
 func (e *executor) apply(ctx context.Context) error {
-	resources, observed := e.values.Plan.Apply, e.values.Observed.ByIdentity()
+	resources := e.values.Plan.Apply
+	observed := e.values.Observed.ByIdentity()
 	tasks := make(map[*model.Resource]*task, len(resources))
 	var stages [stageCount][]*task
 	for _, res := range resources {
-		t := &task{resource: res, observed: observed[model.IdentityOf(res.Ref)], err: cmp.Or(res.Err, res.Conflict)}
-		if tasks[res] = t; t.err == nil && res.SameAs == nil {
+		t := &task{resource: res, observed: observed[model.IdentityOf(res.Ref)], err: res.Err}
+		if t.err == nil {
+			t.err = res.Conflict
+		}
+		tasks[res] = t
+		if t.err == nil && res.SameAs == nil {
 			stage := e.stageOf(t)
 			stages[stage] = append(stages[stage], t)
 		}
@@ -116,8 +121,9 @@ func (e *executor) apply(ctx context.Context) error {
 		if stored == nil {
 			stored = e.values.Observed.ObservedAt(res.Ref)
 		}
+		pipelineDecides := t.err == nil || t.invalid || stored != nil
 		e.results.Resources = append(e.results.Resources, model.Applied{
-			Name: res.Name, Ref: res.Ref, Ready: res.Ready && (t.err == nil || t.invalid || stored != nil), Object: stored, Err: t.err, Waiting: t.waiting,
+			Name: res.Name, Ref: res.Ref, Ready: res.Ready && pipelineDecides, Object: stored, Err: t.err, Waiting: t.waiting,
 		})
 	}
 	return guard.Refuse(refusals)
@@ -128,12 +134,15 @@ func (e *executor) apply(ctx context.Context) error {
 func (e *executor) prepare(ctx context.Context, t *task, objects cluster.Objects) {
 	res := t.resource
 	req := e.client.Request(res.Object, objects.Resource())
-	req.Epoch, req.Always, req.OptimisticLock = objects.Epoch(), e.values.Job.AlwaysApply, true
+	req.Epoch = objects.Epoch()
+	req.Always = e.values.Job.AlwaysApply
+	req.OptimisticLock = true
 	req.Live, t.err = objects.Get(ctx, res.Ref.Namespace, res.Ref.Name)
 	if e.client.Applier.IsStale(req) {
 		req.Live = e.values.Observed.ObservedAt(res.Ref)
 	}
-	t.objects, t.request = objects, req
+	t.objects = objects
+	t.request = req
 }
 
 // maxApplyAttempts limits the attempts to apply a resource that another controller keeps updating.
@@ -146,7 +155,8 @@ const maxApplyAttempts = 10
 func (e *executor) send(ctx context.Context, t *task) {
 	ctx = t.writes.Capture(ctx)
 	for attempt := 1; t.err == nil && !e.xrDeleted.Load() && !e.refused.Load(); attempt++ {
-		if t.err = e.sendOnce(ctx, t); !patch.IsStale(t.err) || attempt == maxApplyAttempts {
+		t.err = e.sendOnce(ctx, t)
+		if !patch.IsStale(t.err) || attempt == maxApplyAttempts {
 			return
 		}
 		t.request.Live, t.err = e.client.Live(ctx, t.resource.Ref, t.request.Resource)
@@ -154,7 +164,8 @@ func (e *executor) send(ctx context.Context, t *task) {
 }
 
 func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
-	ref, req := t.resource.Ref, t.request
+	ref := t.resource.Ref
+	req := t.request
 	existing := req.Live
 	if existing == nil && e.values.Job.ForbidAdoption { // The object may not be cached yet.
 		if existing, err = e.client.Live(ctx, ref, req.Resource); err != nil {
@@ -182,12 +193,13 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 	return err
 }
 
-// takeOver removes the traces of other controllers from an object, and returns the latest version of req.Live.
+// takeOver removes the leftovers of other controllers from an object, and returns the latest version of req.Live.
 func (e *executor) takeOver(ctx context.Context, ref dependency.Reference, req apply.Request, existing *unstructured.Unstructured) (_ *unstructured.Unstructured, err error) {
 	if req.Live, err = e.client.Applier.MigrateManagedFields(ctx, req); err != nil {
 		return nil, fmt.Errorf("cannot take over the fields of %s: %w", ref, err)
 	}
-	if existing = cmp.Or(req.Live, existing); existing != nil && !e.values.Observed.Controls(existing) {
+	existing = cmp.Or(req.Live, existing)
+	if existing != nil && !e.values.Observed.Controls(existing) {
 		if err := e.verifyXR(ctx); err != nil {
 			return nil, fmt.Errorf("cannot adopt %s: %w", ref, err)
 		}
@@ -206,7 +218,8 @@ func (e *executor) forgetDeletionAttempt(ctx context.Context, ref dependency.Ref
 		return nil, nil
 	}
 	policy := deletionAttemptOf(req.Live)
-	isOutdated := policy == metav1.DeletePropagationForeground || policy != "" && !e.values.Observed.Controls(req.Live)
+	precedesAdoption := policy != "" && !e.values.Observed.Controls(req.Live)
+	isOutdated := policy == metav1.DeletePropagationForeground || precedesAdoption
 	if !isOutdated || deletionAttemptOf(req.Object) != "" { // the apply would restore it
 		return req.Live, nil
 	}
@@ -229,7 +242,8 @@ func deletionAttemptOf(obj *unstructured.Unstructured) metav1.DeletionPropagatio
 // applyChecked sends a request that has passed all checks.
 func (e *executor) applyChecked(ctx context.Context, t *task, req apply.Request) (err error) {
 	// After the cache was read, a claim can create or bind an XR, and a managed resource can appear.
-	req.CreateOnly = e.isClaimable(ctx, req) || !e.values.Job.IsPreview() && protect.IsManaged(req.Object)
+	writesManaged := !e.values.Job.IsPreview() && protect.IsManaged(req.Object)
+	req.CreateOnly = e.isClaimable(ctx, req) || writesManaged
 	req.Object = xr.WithoutEmptyReferences(req.Object, req.Live, req.FieldManager)
 	if req.Live == nil {
 		// A response never creates an object twice. Even an apply that fails may create it.
@@ -244,7 +258,10 @@ func (e *executor) applyChecked(ctx context.Context, t *task, req apply.Request)
 
 // isClaimable reports whether the request creates or adopts an XR that a claim could bind.
 func (e *executor) isClaimable(ctx context.Context, req apply.Request) bool {
-	if req.Object.GetNamespace() != "" || req.Live != nil && e.values.Observed.Controls(req.Live) {
+	if req.Object.GetNamespace() != "" {
+		return false
+	}
+	if req.Live != nil && e.values.Observed.Controls(req.Live) {
 		return false
 	}
 	xrd := &v1.CompositeResourceDefinition{}
@@ -254,13 +271,15 @@ func (e *executor) isClaimable(ctx context.Context, req apply.Request) bool {
 
 // record adds the effects of a finished task to the results.
 func (e *executor) record(t *task) {
-	res, out := t.resource, &e.results
+	res := t.resource
+	out := &e.results
 	e.recordGuards(t)
 	if t.outcome != apply.Unchanged {
 		if cache, ok := t.objects.(cluster.CachedObjects); ok {
 			cache.Wrote(t.stored)
 		}
-		out.CacheStale, out.Wrote = true, append(out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: t.outcome == apply.DriftCorrected})
+		out.CacheStale = true
+		out.Wrote = append(out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: t.outcome == apply.DriftCorrected})
 	}
 	if t.invalid {
 		out.Warnings = append(out.Warnings, pipeline.Warningf(model.ReasonInvalidResource, "resource %q: %s", res.Name, t.err))
@@ -298,7 +317,8 @@ func (e *executor) applySecret(ctx context.Context, secret *model.Resource) erro
 	cached, err := secrets.Get(ctx, ref.Namespace, ref.Name)
 	if cached != nil {
 		existing := e.client.Existing(&e.values.Observed.State, ref, secrets.Resource(), cached)
-		if err = existing.CheckSecretProof(); !existing.MayPublishTo() {
+		err = existing.CheckSecretProof()
+		if !existing.MayPublishTo() {
 			err = fmt.Errorf("%s already exists and does not belong to this XR: name another Secret in spec.writeConnectionSecretToRef", ref)
 		}
 	}

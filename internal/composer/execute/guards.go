@@ -30,14 +30,21 @@ func (e *executor) guardUpdate(ctx context.Context, t *task, req apply.Request) 
 	if req.Live == nil || e.values.Job.Mode == model.Crossplane {
 		return req, nil
 	}
-	if req, err = e.guardAddress(ctx, t, req); err != nil || t.deferred || !updateOf(req).IsDestructive() {
+	if req, err = e.guardAddress(ctx, t, req); err != nil {
 		return req, err
 	}
-	verdict, planned := e.values.Plan.Guards.Updates[req.Live.GetUID()]
-	if verdict == nil && (planned || e.values.Job.IsPreview()) {
+	if t.deferred || !updateOf(req).IsDestructive() {
 		return req, nil
 	}
-	if t.deferred, t.unplanned, t.waiting = true, !planned, !planned || errors.Is(verdict, model.ErrWaiting); t.waiting {
+	verdict, planned := e.values.Plan.Guards.Updates[req.Live.GetUID()]
+	decided := planned || e.values.Job.IsPreview()
+	if decided && verdict == nil {
+		return req, nil
+	}
+	t.deferred = true
+	t.unplanned = !planned
+	t.waiting = !planned || errors.Is(verdict, model.ErrWaiting)
+	if t.waiting {
 		return req, nil
 	}
 	return req, fmt.Errorf("cannot update %s so that its deletion destroys its external resource: %w. "+
@@ -63,7 +70,9 @@ func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request)
 			req.Object = without(req.Object, c.AddressPart)
 		}
 	}
-	if dropsName && (class == protect.Protected || class == protect.Unprotected && e.values.Plan.Guards.KeepsNames) {
+	followsProtected := class == protect.Unprotected && e.values.Plan.Guards.KeepsNames
+	keepsName := class == protect.Protected || followsProtected
+	if dropsName && keepsName {
 		return e.keepExternalName(ctx, t, req)
 	}
 	return req, nil
@@ -105,7 +114,9 @@ func (e *executor) keepExternalName(ctx context.Context, t *task, req apply.Requ
 		return req, unstructured.SetNestedField(req.Object.Object, name, protect.ExternalName.Path...)
 	}
 	keep := req
-	keep.Object, keep.FieldManager, keep.Always = cluster.IdentityOnly(req.Live), v1.ExternalNameFieldManager, true
+	keep.Object = cluster.IdentityOnly(req.Live)
+	keep.FieldManager = v1.ExternalNameFieldManager
+	keep.Always = true
 	keep.Object.SetAnnotations(map[string]string{v1.AnnotationExternalName: name})
 	if req.Live, _, err = e.client.Applier.Apply(ctx, keep); err != nil {
 		return req, fmt.Errorf("cannot keep the external name of %s: %w", t.resource.Ref, err)
@@ -115,16 +126,24 @@ func (e *executor) keepExternalName(ctx context.Context, t *task, req apply.Requ
 
 // recordGuards adds the effects of guardUpdate to the results.
 func (e *executor) recordGuards(t *task) {
-	res, before, out := t.resource, t.request.Live, &e.results
-	if out.Postponed = out.Postponed || t.unplanned; t.deferred {
+	res := t.resource
+	before := t.request.Live
+	out := &e.results
+	if t.unplanned {
+		out.Postponed = true
+	}
+	if t.deferred {
 		e.deferred = append(e.deferred, model.IdentityOf(res.Ref))
 	}
 	// A dry run keeps the resource version, so its outcome is always Unchanged.
-	if before == nil || t.stored == nil || t.outcome == apply.Unchanged && !e.values.Job.IsPreview() {
+	unchanged := t.outcome == apply.Unchanged && !e.values.Job.IsPreview()
+	if before == nil || t.stored == nil || unchanged {
 		return
 	}
 	// Providers default the external name to the object's name.
-	if old, now := guard.ExternalNameOf(before), cmp.Or(guard.ExternalNameOf(t.stored), t.stored.GetName()); old != "" && old != now && protect.IsManaged(before) {
+	old := guard.ExternalNameOf(before)
+	now := cmp.Or(guard.ExternalNameOf(t.stored), t.stored.GetName())
+	if old != "" && old != now && protect.IsManaged(before) {
 		out.Abandoned = append(out.Abandoned, e.values.Desired.Pipeline.Secrets.Text(fmt.Sprintf(
 			"resource %q: the external name of %s changes from %q to %q, which abandons the external resource and its data: revert the change to go on using them",
 			res.Name, res.Ref, old, now)))

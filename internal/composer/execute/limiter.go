@@ -43,7 +43,8 @@ func (l *Limiter) run(n int, prepare func(i int) func()) {
 	}
 	var running sync.WaitGroup
 	defer running.Wait() // in case this goroutine panics
-	slots, panics := make(chan struct{}, l.perXR), make([]string, n)
+	slots := make(chan struct{}, l.perXR)
+	panics := make([]string, n)
 	for i := range n {
 		slots <- struct{}{} // Wait first, so that prepare reads the latest state.
 		send := prepare(i)

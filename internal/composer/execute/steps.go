@@ -45,10 +45,16 @@ func (e *executor) remove(ctx context.Context) error {
 			e.results.Postponed = true
 			break
 		}
-		if done := e.run(ctx, step); !done && slices.ContainsFunc(step.Writes, func(w model.Write) bool { return w.Op == model.DetachSecret }) {
-			unprepared, e.results.Postponed = true, true
+		done := e.run(ctx, step)
+		detachesSecret := slices.ContainsFunc(step.Writes, func(w model.Write) bool { return w.Op == model.DetachSecret })
+		if detachesSecret && !done {
+			unprepared = true
+			e.results.Postponed = true
 		}
-		wave, delaysNext = step.Wave, delaysNext || step.DelaysNextWave && (step.Object.IsTerminating() || e.results.HasDeleted(step.Object))
+		wave = step.Wave
+		if step.DelaysNextWave && !delaysNext {
+			delaysNext = step.Object.IsTerminating() || e.results.HasDeleted(step.Object)
+		}
 	}
 	return nil
 }
@@ -73,7 +79,8 @@ func (e *executor) resume(ctx context.Context) error {
 
 // run reports whether all writes of the step have succeeded.
 func (e *executor) run(ctx context.Context, step model.Step) (done bool) {
-	done, err := step.Err == nil, step.Err
+	done = step.Err == nil
+	err := step.Err
 	for i := 0; done && i < len(step.Writes); i++ {
 		done, err = e.write(ctx, step.Writes[i])
 	}
@@ -104,7 +111,8 @@ func (e *executor) write(ctx context.Context, w model.Write) (done bool, err err
 }
 
 func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err error) {
-	o, req := w.Object, e.client.Request(w.Object.Object, w.Object.Resource)
+	o := w.Object
+	req := e.client.Request(w.Object.Object, w.Object.Resource)
 	e.client.Applier.ForgetObject(req)
 	if o.IsTerminating() {
 		if o.DeletionUncached {
@@ -115,9 +123,11 @@ func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err er
 	}
 	write := history.StartWrite(ctx, "delete", o.Object, "")
 	err = e.client.For(o.Ref.Namespace, o.Resource).Delete(ctx, o.Ref.Name, w.Options)
-	switch write.End(queryv1alpha1.WriteDelete, err); {
+	write.End(queryv1alpha1.WriteDelete, err)
+	switch {
 	case err == nil:
-		e.results.Wrote, e.results.Deleted = append(e.results.Wrote, dependency.Write{Reference: o.Ref}), append(e.results.Deleted, o)
+		e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: o.Ref})
+		e.results.Deleted = append(e.results.Deleted, o)
 		e.client.Applier.MarkDeleted(req)
 		return true, nil
 	case e.values.Job.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err):
@@ -136,7 +146,8 @@ func (e *executor) detachSecret(ctx context.Context, o *model.Observation) (done
 		return true, nil
 	}
 	secret := &model.Observation{Ref: model.SecretRef(name), Resource: corev1.SchemeGroupVersion.WithResource("secrets")}
-	if secret.Object, err = e.client.Live(ctx, secret.Ref, secret.Resource); secret.Object == nil || !metav1.IsControlledBy(secret.Object, o.Object) {
+	secret.Object, err = e.client.Live(ctx, secret.Ref, secret.Resource)
+	if secret.Object == nil || !metav1.IsControlledBy(secret.Object, o.Object) {
 		return err == nil, err
 	}
 	return e.update(ctx, model.Write{Op: model.Update, Object: secret, Patch: identity.DetachPatch(secret)})
@@ -164,7 +175,9 @@ func (e *executor) update(ctx context.Context, w model.Write) (done bool, err er
 // patch sends a JSON merge patch, and returns the stored object or nil. The UID protects a recreated
 // object. An object that no longer exists is not an error.
 func (e *executor) patch(ctx context.Context, w model.Write, onlyObservedVersion bool) (*unstructured.Unstructured, error) {
-	o, body, metadata := w.Object, maps.Clone(w.Patch), map[string]any{"uid": w.Object.Object.GetUID()}
+	o := w.Object
+	body := maps.Clone(w.Patch)
+	metadata := map[string]any{"uid": w.Object.Object.GetUID()}
 	if onlyObservedVersion {
 		metadata["resourceVersion"] = o.Object.GetResourceVersion()
 	}
@@ -177,7 +190,8 @@ func (e *executor) patch(ctx context.Context, w model.Write, onlyObservedVersion
 	}
 	write := history.StartWrite(ctx, "patch", o.Object, w.Subresource)
 	stored, err := e.client.For(o.Ref.Namespace, o.Resource).Patch(ctx, o.Ref.Name, types.MergePatchType, data, metav1.PatchOptions{}, strings.Fields(w.Subresource)...)
-	if write.End(queryv1alpha1.WriteUpdate, err); err != nil {
+	write.End(queryv1alpha1.WriteUpdate, err)
+	if err != nil {
 		return nil, apierror.Stable(client.IgnoreNotFound(err))
 	}
 	return stored, nil

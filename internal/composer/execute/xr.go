@@ -33,13 +33,19 @@ import (
 func Migrate(ctx context.Context, c *cluster.Client) error {
 	x := c.XR.Latest
 	stored, err := c.Applier.MigrateXR(ctx, c.XR.Resource, x.Unstructured)
-	switch migrated := c.XR.As(stored); {
+	switch {
 	case err != nil:
 		return fmt.Errorf("cannot migrate the managed fields of the XR: %w", err)
 	case stored == x.Unstructured:
 		return nil
-	case stored == nil, stored.GetDeletionTimestamp() != nil && x.GetDeletionTimestamp() == nil,
-		!migrated.SameSelection(x), migrated.Paused() != x.Paused(), migrated.EffectiveDeletionPolicy() != x.EffectiveDeletionPolicy():
+	case stored == nil:
+		return c.XR.Changed()
+	}
+	migrated := c.XR.As(stored)
+	deleted := stored.GetDeletionTimestamp() != nil && x.GetDeletionTimestamp() == nil
+	edited := !migrated.SameSelection(x) || migrated.Paused() != x.Paused() ||
+		migrated.EffectiveDeletionPolicy() != x.EffectiveDeletionPolicy()
+	if deleted || edited {
 		return c.XR.Changed()
 	}
 	c.XR.Stored(stored)
@@ -64,7 +70,8 @@ func DeletionPolicy(ctx context.Context, c *cluster.Client, policy v1.DeletionPo
 		c.Applier.ForgetObject(req) // so that the retry sends it again
 		return errors.New("cannot record the deletion policy, because the API server dropped status.crossplane: check the conditions of the XRD")
 	}
-	if c.XR.Stored(stored); c.XR.Latest.IsDeleting() {
+	c.XR.Stored(stored)
+	if c.XR.Latest.IsDeleting() {
 		return c.XR.Changed()
 	}
 	return nil
@@ -78,8 +85,10 @@ func Selection(ctx context.Context, c *cluster.Client, s model.Selection) error 
 			return fmt.Errorf("cannot switch to Composition %q: %w", s.Composition, err)
 		}
 	}
-	live, req := c.XR.Latest, selectionRequest(c, s)
-	defaulted, desired := live.Fork(), c.XR.As(req.Object)
+	live := c.XR.Latest
+	req := selectionRequest(c, s)
+	defaulted := live.Fork()
+	desired := c.XR.As(req.Object)
 	defaulted.DefaultConnectionSecretRef(ptr.Deref(s.Revision.Spec.WriteConnectionSecretsToNamespace, ""))
 	desired.SetConnectionSecretRef(defaulted.ConnectionSecretRef())
 	// The XRD's default is copied, so that a later change of the default does not move the XR.
@@ -87,7 +96,8 @@ func Selection(ctx context.Context, c *cluster.Client, s model.Selection) error 
 		desired.SetCompositionRevisionSelector(s.DefaultSelector.MatchLabels)
 	}
 	desired.SetLabels(map[string]string{v1.LabelComposite: live.CompositeLabel()})
-	if desired.SetFinalizers(live.GetFinalizers()); !live.HasFinalizer(v1.FinalizerComposite) {
+	desired.SetFinalizers(live.GetFinalizers())
+	if !live.HasFinalizer(v1.FinalizerComposite) {
 		desired.SetFinalizers(append(live.GetFinalizers(), v1.FinalizerComposite))
 	}
 	stored, outcome, err := c.Applier.Update(ctx, req)
@@ -132,11 +142,15 @@ func endReselection(ctx context.Context, c *cluster.Client) error {
 
 // writeReferences precedes the applies, so that an interrupted reconcile cannot leak a resource.
 func (e *executor) writeReferences(ctx context.Context) error {
-	x, planned := e.values.Job.XR, e.values.Plan.References
+	x := e.values.Job.XR
+	planned := e.values.Plan.References
 	next := x.Fork()
 	next.SetGeneratedNames(planned.GeneratedNames)
 	next.SetRestoreAfter(planned.RestoreAfter)
-	if slices.Equal(planned.Refs, x.ResourceRefs()) && maps.Equal(next.GeneratedNames(), x.GeneratedNames()) && slices.Equal(next.RestoreAfter(), x.RestoreAfter()) {
+	upToDate := slices.Equal(planned.Refs, x.ResourceRefs()) &&
+		maps.Equal(next.GeneratedNames(), x.GeneratedNames()) &&
+		slices.Equal(next.RestoreAfter(), x.RestoreAfter())
+	if upToDate {
 		return nil
 	}
 	stored, outcome, err := e.applyReferences(ctx)
@@ -162,15 +176,19 @@ const maxConflictAttempts = 5
 // of the request. That is intended for the annotations, which Crossplane would not keep up to date. The UID
 // prevents recreating a deleted XR, and the optimistic lock prevents reverting a user's concurrent change.
 func (e *executor) applyReferences(ctx context.Context) (*unstructured.Unstructured, apply.Outcome, error) {
-	x, planned, live := &e.client.XR, e.values.Plan.References, e.values.Job.XR
+	x := &e.client.XR
+	planned := e.values.Plan.References
+	live := e.values.Job.XR
 	for tries := 1; ; tries++ {
 		req := x.Request(v1.CompositeFieldManager)
-		req.Live, req.OptimisticLock = live.Unstructured, true
+		req.Live = live.Unstructured
+		req.OptimisticLock = true
 		desired := x.As(req.Object)
 		desired.SetUID(req.Owner)
 		desired.SetGeneratedNames(planned.GeneratedNames)
 		desired.SetRestoreAfter(planned.RestoreAfter)
-		if desired.SetResourceRefs(planned.Refs); len(planned.Refs) == 0 {
+		desired.SetResourceRefs(planned.Refs)
+		if len(planned.Refs) == 0 {
 			desired.SetNoResourceRefs()
 		}
 		desired.OmitUserFields(live, v1.CompositeFieldManager)
@@ -179,7 +197,8 @@ func (e *executor) applyReferences(ctx context.Context) (*unstructured.Unstructu
 			return stored, outcome, err
 		}
 		now, failed := x.API.Get(ctx, live.GetName(), metav1.GetOptions{})
-		if live = x.As(now); failed != nil || live.GetDeletionTimestamp() != nil || !live.SameSelection(e.values.Job.XR) {
+		live = x.As(now)
+		if failed != nil || live.GetDeletionTimestamp() != nil || !live.SameSelection(e.values.Job.XR) {
 			return nil, apply.Unchanged, err
 		}
 	}
