@@ -43,7 +43,7 @@ func readDefinitions(ctx context.Context, c *cluster.Client) (model.Definitions,
 }
 
 // ProtectedData returns what deleting the XR would destroy. It never needs the pipeline, so that a paused or
-// failing XR is protected too: unless the values is complete, it reads the resources, and reports that it did.
+// failing XR is protected too: unless the results are complete, it reads the resources, and reports that it did.
 // If some are unknown, the result is no less than the stored one.
 func ProtectedData(ctx context.Context, c *cluster.Client, v *model.Values) (_ xr.ProtectedData, hasRead bool) {
 	job := c.XR.Job()
@@ -85,7 +85,9 @@ func readProtectable(ctx context.Context, c *cluster.Client, job *model.Job, rul
 	if checkLimit(job) != nil {
 		return nil, false
 	}
-	r, state, holds := reader{client: c}, job.State(), job.XR.OwnHold() != nil
+	r := reader{client: c}
+	state := job.State()
+	holds := job.XR.OwnHold() != nil
 	// kubectl replace removes the references, and only a run of the pipeline restores them.
 	complete = job.XR.ResourceRefsAppliedBy(v1.CompositeFieldManager)
 	for _, ref := range state.ResourceRefs() {
@@ -96,7 +98,9 @@ func readProtectable(ctx context.Context, c *cluster.Client, job *model.Job, rul
 		if o != nil {
 			found = append(found, o.Object)
 		}
-		complete = complete && (err == nil || errors.Is(err, errUnserved))
+		if err != nil && !errors.Is(err, errUnserved) {
+			complete = false
+		}
 	}
 	return found, complete
 }
@@ -107,14 +111,16 @@ func Paused(ctx context.Context, c *cluster.Client, job *model.Job) (paused []*m
 	if checkLimit(job) != nil {
 		return nil, nil //nolint:nilerr // Invalid references must not block the deletion.
 	}
-	r, state := reader{client: c}, job.State()
+	r := reader{client: c}
+	state := job.State()
 	for _, ref := range slices.DeleteFunc(state.ResourceRefs(), func(ref dependency.Reference) bool { return !model.IsCustom(ref) }) {
 		switch o, err := r.read(ctx, ref); {
 		case apierror.IsWatchStarting(err):
 			return paused, err
 		case o != nil && xr.IsPausedByHold(o.Object):
 			// The cache may not show yet that the XR's deletion has orphaned the object.
-			if o.Object, err = c.Live(ctx, o.Ref, o.Resource); o.Object != nil && state.Controls(o.Object) {
+			o.Object, err = c.Live(ctx, o.Ref, o.Resource)
+			if o.Object != nil && state.Controls(o.Object) {
 				paused = append(paused, o)
 			}
 			failure = errors.Join(failure, err)

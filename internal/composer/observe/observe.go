@@ -46,7 +46,7 @@ func Found(ctx context.Context, c *cluster.Client, job *model.Job) (model.Observ
 
 // An observer builds one model.Observed.
 type observer struct {
-	observed
+	model.Observed
 	reader
 
 	job *model.Job
@@ -55,16 +55,13 @@ type observer struct {
 	foundOnly bool
 }
 
-// observed lets an observer embed the value, which has a field of the same name as its type.
-type observed = model.Observed
-
 func newObserver(c *cluster.Client, job *model.Job, known model.Observed) *observer {
-	return &observer{observed: known, reader: reader{client: c}, job: job}
+	return &observer{Observed: known, reader: reader{client: c}, job: job}
 }
 
 func (o *observer) result() model.Observed {
 	o.Related = append(o.Related, o.related...)
-	return o.observed
+	return o.Observed
 }
 
 func (o *observer) observeAll(ctx context.Context) error {
@@ -138,7 +135,8 @@ func (o *observer) observeOne(ctx context.Context, ref dependency.Reference) err
 	if cache, ok := objects.(cluster.CachedObjects); ok {
 		found.Converted = cache.Converted(found.Object)
 	}
-	if o.addFound(found); o.foundOnly {
+	o.addFound(found)
+	if o.foundOnly {
 		return nil
 	}
 	return o.add(ctx, found)
@@ -148,7 +146,8 @@ func (o *observer) addFound(found *model.Observation) {
 	isSame := func(other *model.Observation) bool {
 		return model.IdentityOf(other.Ref) == model.IdentityOf(found.Ref)
 	}
-	if (o.XR.DeletionPolicy() != "" || o.Guarded) && !slices.ContainsFunc(o.Found, isSame) {
+	hasPolicy := o.XR.DeletionPolicy() != "" || o.Guarded
+	if hasPolicy && !slices.ContainsFunc(o.Found, isSame) {
 		o.Found = append(o.Found, found)
 	}
 }
@@ -168,7 +167,8 @@ func (o *observer) add(ctx context.Context, found *model.Observation) error {
 		}
 		return nil
 	}
-	found.Restored, found.FoundAs = !o.XR.IsDeleting() && !existing.WasComposed(), o.rediscoveredAs(found.Ref)
+	found.Restored = !o.XR.IsDeleting() && !existing.WasComposed()
+	found.FoundAs = o.rediscoveredAs(found.Ref)
 	found.Name = cmp.Or(found.FoundAs, found.Name)
 	if err := o.observeDetails(ctx, found); err != nil {
 		return err
@@ -197,14 +197,17 @@ func (o *observer) latest(ctx context.Context, objects cluster.Objects, ref depe
 	switch {
 	case apierror.IsObjectNotFound(err):
 		o.client.Applier.ObserveLive(req, nil)
-		o.CacheStale = o.CacheStale || stale && cached != nil
+		if stale && cached != nil {
+			o.CacheStale = true
+		}
 		return nil, nil
 	case err != nil:
 		return nil, apierror.Stable(err)
 	}
 	o.client.Applier.ObserveLive(req, live)
 	found := observationOf(ref, objects, live)
-	found.DeletionUncached, o.CacheStale = lacksDeletion(cached, live), o.CacheStale || stale
+	found.DeletionUncached = lacksDeletion(cached, live)
+	o.CacheStale = o.CacheStale || stale
 	return found, nil
 }
 

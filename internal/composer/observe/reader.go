@@ -4,7 +4,6 @@
 package observe
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,7 +56,8 @@ func (r *reader) depend(ctx context.Context, ref dependency.Reference) (cluster.
 // cluster-scoped, and starts no watch that would fail.
 func (r *reader) read(ctx context.Context, ref dependency.Reference) (*model.Observation, error) {
 	version, err := r.probeOnce(ctx, ref)
-	if ref.GVK.Version = version; err != nil {
+	ref.GVK.Version = version
+	if err != nil {
 		return nil, err
 	}
 	objects, ref, err := r.depend(ctx, ref)
@@ -99,8 +99,8 @@ func (r *reader) probeOnce(ctx context.Context, ref dependency.Reference) (strin
 		return "", fmt.Errorf("more than %d referenced kinds or versions cannot be watched: correct the resourceRefs of the nested XRs", maxUnservedKinds)
 	}
 	version, err := r.client.Host.Probe(ctx, ref, true)
-	if version == "" {
-		err = cmp.Or(err, errUnserved)
+	if version == "" && err == nil {
+		err = errUnserved
 	}
 	if err != nil || version != ref.GVK.Version {
 		if r.misprobed == nil {
@@ -120,7 +120,7 @@ const maxUnservedKinds = 10
 func (o *observer) probeKinds(ctx context.Context, refs []dependency.Reference) error {
 	// Tenants cannot write status. If it shows that these references worked, a missing permission
 	// is the platform's error, and the failed watch reports it to administrators.
-	verified := slices.ContainsFunc(o.XR.Conditions(), func(c commonv1.Condition) bool {
+	proven := slices.ContainsFunc(o.XR.Conditions(), func(c commonv1.Condition) bool {
 		return c.Type == commonv1.TypeSynced && c.Status == corev1.ConditionTrue && c.ObservedGeneration == o.XR.GetGeneration()
 	})
 	o.Versions = map[schema.GroupVersionKind]string{}
@@ -129,14 +129,15 @@ func (o *observer) probeKinds(ctx context.Context, refs []dependency.Reference) 
 		if _, ok := o.Versions[ref.GVK]; ok {
 			continue
 		}
-		version, err := o.probeKind(ctx, ref, !verified)
-		if err != nil && !verified {
+		version, err := o.probeKind(ctx, ref, !proven)
+		if err != nil && !proven {
 			return fmt.Errorf("cannot observe composed %s: %w", ref, err)
 		}
 		if err != nil {
 			version = ref.GVK.Version
 		}
-		if o.Versions[ref.GVK] = version; version != ref.GVK.Version && !verified {
+		o.Versions[ref.GVK] = version
+		if version != ref.GVK.Version && !proven {
 			unserved++
 		}
 		if unserved > maxUnservedKinds {

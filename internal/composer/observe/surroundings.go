@@ -4,7 +4,6 @@
 package observe
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,7 +53,8 @@ func (s *surveyor) survey(ctx context.Context, needs *model.Needs) (err error) {
 	if s.out.Definitions, err = readDefinitions(ctx, s.client); err != nil {
 		return err
 	}
-	if s.readUpdates(ctx, needs.Updates); apierror.IsWatchStarting(s.out.Obstacle) {
+	s.readUpdates(ctx, needs.Updates)
+	if apierror.IsWatchStarting(s.out.Obstacle) {
 		return s.out.Obstacle
 	}
 	if len(needs.Undesired)+len(needs.Paused) > 0 {
@@ -65,7 +65,8 @@ func (s *surveyor) survey(ctx context.Context, needs *model.Needs) (err error) {
 			return err
 		}
 	}
-	s.out.Users, s.out.Bound = map[types.UID]model.Lookup{}, map[types.UID]model.Lookup{}
+	s.out.Users = map[types.UID]model.Lookup{}
+	s.out.Bound = map[types.UID]model.Lookup{}
 	for _, usage := range needs.Usages {
 		s.out.Users[usage.Object.GetUID()] = s.controllers(ctx, model.UsageObject(usage, "by"))
 	}
@@ -86,18 +87,25 @@ func lookupOf(found *model.Observation, err error) model.Lookup {
 
 // readTrees reads all that is below the undesired objects, and the rest of the tree under the root XR.
 func (s *surveyor) readTrees(ctx context.Context, needs *model.Needs) error {
-	s.out.Leaving, s.out.GracePeriods = map[types.UID]model.Tree{}, map[string]time.Duration{}
+	s.out.Leaving = map[types.UID]model.Tree{}
+	s.out.GracePeriods = map[string]time.Duration{}
 	for _, o := range needs.Undesired {
 		tree := s.walk(ctx, o, s.readLeaving)
-		if s.out.Leaving[o.Object.GetUID()] = tree; apierror.IsWatchStarting(tree.Err) {
+		s.out.Leaving[o.Object.GetUID()] = tree
+		if apierror.IsWatchStarting(tree.Err) {
 			return tree.Err
 		}
 	}
-	ancestors, remaining := s.out.Ancestors.Objects, &s.out.Remaining
+	ancestors := s.out.Ancestors.Objects
+	remaining := &s.out.Remaining
 	remaining.Err = s.out.Ancestors.Err
-	for _, top := range slices.Concat(needs.Staying, ancestors[max(0, len(ancestors)-1):]) {
+	root := ancestors[max(0, len(ancestors)-1):] // empty if this XR is the root
+	for _, top := range slices.Concat(needs.Staying, root) {
 		tree := s.walk(ctx, top, s.readRemaining)
-		remaining.Nodes, remaining.Err = append(remaining.Nodes, tree.Nodes...), cmp.Or(remaining.Err, tree.Err)
+		remaining.Nodes = append(remaining.Nodes, tree.Nodes...)
+		if remaining.Err == nil {
+			remaining.Err = tree.Err
+		}
 	}
 	if apierror.IsWatchStarting(remaining.Err) {
 		return remaining.Err
@@ -110,7 +118,8 @@ type childReader func(ctx context.Context, parent *model.Node, ref dependency.Re
 
 // walk returns the object and all that is below it.
 func (s *surveyor) walk(ctx context.Context, top *model.Observation, read childReader) model.Tree {
-	tree, seen := model.Tree{Nodes: []*model.Node{{Observation: top}}}, sets.New(top.Object.GetUID())
+	tree := model.Tree{Nodes: []*model.Node{{Observation: top}}}
+	seen := sets.New(top.Object.GetUID())
 	for i := 0; i < len(tree.Nodes); i++ {
 		parent := tree.Nodes[i]
 		refs := s.childRefs(parent.Object)
@@ -121,7 +130,9 @@ func (s *surveyor) walk(ctx context.Context, top *model.Observation, read childR
 		for _, ref := range refs {
 			switch child, err := read(ctx, parent, ref); {
 			case err != nil:
-				tree.Err = cmp.Or(tree.Err, fmt.Errorf("cannot read %s: %w", ref, err))
+				if tree.Err == nil {
+					tree.Err = fmt.Errorf("cannot read %s: %w", ref, err)
+				}
 			case child != nil && !seen.Has(child.Object.GetUID()) && s.isBelow(parent.Object, child.Object):
 				seen.Insert(child.Object.GetUID())
 				tree.Nodes = append(tree.Nodes, &model.Node{Observation: child, Parent: parent})
@@ -136,7 +147,8 @@ func (s *surveyor) walk(ctx context.Context, top *model.Observation, read childR
 
 // readGracePeriod finds none for an XR whose revision is missing or invalid, because that omits nothing.
 func (s *surveyor) readGracePeriod(ctx context.Context, obj *unstructured.Unstructured) {
-	name, revision := xr.Of(obj).CompositionRevisionRef(), &v1.CompositionRevision{}
+	name := xr.Of(obj).CompositionRevisionRef()
+	revision := &v1.CompositionRevision{}
 	if model.IsComposite(obj) && s.client.Cache.Get(ctx, client.ObjectKey{Name: name}, revision, client.UnsafeDisableDeepCopy) == nil {
 		s.out.GracePeriods[name], _ = v1.DeletionGracePeriod(revision.Annotations, s.job.DeletionGracePeriod)
 	}
@@ -154,7 +166,8 @@ func (s *surveyor) childRefs(obj *unstructured.Unstructured) []dependency.Refere
 	// The garbage collector also deletes the objects whose references the XR has lost.
 	lost := !xr.Of(obj).ResourceRefsAppliedBy(v1.CompositeFieldManager)
 	for _, child := range s.client.Host.ControlledBy(obj.GetUID()) {
-		if child.GetNamespace() == obj.GetNamespace() || obj.GetNamespace() == "" && lost {
+		inAnyNamespace := obj.GetNamespace() == "" && lost
+		if inAnyNamespace || child.GetNamespace() == obj.GetNamespace() {
 			refs = append(refs, model.ReferenceTo(child))
 		}
 	}
@@ -162,7 +175,10 @@ func (s *surveyor) childRefs(obj *unstructured.Unstructured) []dependency.Refere
 }
 
 func (s *surveyor) isBelow(parent, child *unstructured.Unstructured) bool {
-	return model.Owns(parent, child) && (child.GetDeletionTimestamp() == nil || len(s.childRefs(child)) > 0)
+	if !model.Owns(parent, child) {
+		return false
+	}
+	return child.GetDeletionTimestamp() == nil || len(s.childRefs(child)) > 0
 }
 
 // readLeaving reads an object below an undesired resource.
@@ -218,7 +234,8 @@ func (s *surveyor) ancestors(ctx context.Context) (found model.Lookup) {
 		if parent == nil || !model.Owns(parent.Object, child) || !slices.ContainsFunc(s.childRefs(parent.Object), isChild) {
 			break
 		}
-		found.Objects, child = append(found.Objects, parent), parent.Object
+		found.Objects = append(found.Objects, parent)
+		child = parent.Object
 	}
 	return found
 }
@@ -263,7 +280,9 @@ func (s *surveyor) readUpdates(ctx context.Context, updates []model.Overwrite) {
 func (s *surveyor) stillOrphans(ctx context.Context, u model.Overwrite) bool {
 	objects := s.client.Informer(u.Ref)
 	req := s.client.Request(u.Object, objects.Resource())
-	req.Live, req.Epoch, req.Always = u.Live, objects.Epoch(), s.job.AlwaysApply
+	req.Live = u.Live
+	req.Epoch = objects.Epoch()
+	req.Always = s.job.AlwaysApply
 	applied := s.client.Applier.Predict(ctx, req)
 	return applied != nil && guard.OrphansAfterResume(applied, u.Object)
 }
@@ -300,8 +319,11 @@ func (s *surveyor) checkAncestors(ctx context.Context) error {
 // mayBeParent keeps a tenant's references from probing other kinds and namespaces. It needs no XRD for a
 // composed child, because the parent's may be gone too.
 func (s *surveyor) mayBeParent(ref dependency.Reference, child *unstructured.Unstructured) bool {
-	return model.IsCustom(ref) && (child.GetNamespace() == "" || child.GetNamespace() == ref.Namespace) &&
-		(xr.Of(child).IsComposed() || s.out.Definitions.Defines(ref.GVK.GroupKind()))
+	inScope := child.GetNamespace() == "" || child.GetNamespace() == ref.Namespace
+	if !model.IsCustom(ref) || !inScope {
+		return false
+	}
+	return xr.Of(child).IsComposed() || s.out.Definitions.Defines(ref.GVK.GroupKind())
 }
 
 // readParent returns nil if the object or its kind does not exist.

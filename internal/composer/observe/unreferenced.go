@@ -30,7 +30,8 @@ var ErrIncomplete = errors.New("composed resources appeared while the pipeline w
 // have used an invalid cache.
 func Targets(ctx context.Context, c *cluster.Client, job *model.Job, known model.Observed, desired model.Desired) (model.Observed, error) {
 	o := newObserver(c, job, known)
-	o.desired, o.Adoptable = desired.Draft.Resources, map[model.Identity]*unstructured.Unstructured{}
+	o.desired = desired.Draft.Resources
+	o.Adoptable = map[model.Identity]*unstructured.Unstructured{}
 	if err := o.observeUnreferenced(ctx); err != nil {
 		return o.result(), err
 	}
@@ -65,7 +66,8 @@ func (o *observer) observeUnreferenced(ctx context.Context) error {
 		return err
 	}
 	for _, object := range slices.Concat(o.client.Host.ControlledBy(o.XR.GetUID()), applied) {
-		ref, name := model.ReferenceTo(object), object.GetAnnotations()[v1.AnnotationCompositionResourceName]
+		ref := model.ReferenceTo(object)
+		name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
 		// A terminating object does not hold its resource name, because its successor may already exist.
 		hasName := func(other *model.Observation) bool { return other.Name == name && !other.IsTerminating() }
 		switch {
@@ -76,7 +78,7 @@ func (o *observer) observeUnreferenced(ctx context.Context) error {
 		case slices.ContainsFunc(o.Composed, hasName):
 			continue // A copy of a composed resource never displaces the original, which is older.
 		}
-		if err := o.observeIfVerified(ctx, &model.Observation{Name: name, Ref: ref, Object: object}); err != nil {
+		if err := o.observeIfProven(ctx, &model.Observation{Name: name, Ref: ref, Object: object}); err != nil {
 			return err
 		}
 	}
@@ -147,7 +149,9 @@ func (o *observer) appliedObjects(ctx context.Context) (objects []*unstructured.
 		// The loop continues after an error, because the retry finds only what this reconcile records.
 		switch found, err := o.latestIfWatchable(ctx, ref.Reference); {
 		case err != nil:
-			failure = cmp.Or(failure, fmt.Errorf("cannot observe composed %s: %w", ref, err))
+			if failure == nil {
+				failure = fmt.Errorf("cannot observe composed %s: %w", ref, err)
+			}
 		case found != nil && o.Controls(found.Object):
 			objects = append(objects, found.Object)
 		}
@@ -168,11 +172,11 @@ func (o *observer) latestIfWatchable(ctx context.Context, ref dependency.Referen
 	return nil, nil
 }
 
-// observeIfVerified observes an object that was found by its owner reference, unless that may be
+// observeIfProven observes an object that was found by its owner reference, unless that may be
 // forged. A tenant of any namespace can name a cluster-scoped XR as an owner, and functions copy
 // values and even the namespace from observed resources. Such an object is trusted only if this
 // process applied it, or if the pipeline desires the resource there without having received it.
-func (o *observer) observeIfVerified(ctx context.Context, found *model.Observation) error {
+func (o *observer) observeIfProven(ctx context.Context, found *model.Observation) error {
 	ref := found.Ref
 	if ref.Namespace == o.XR.GetNamespace() {
 		return o.observeOne(ctx, ref)
