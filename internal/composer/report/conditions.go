@@ -40,8 +40,10 @@ const (
 // conditions returns all conditions of a reconciled XR except those of its health, which derive from these.
 // previous holds the conditions that the last reconcile set.
 func (w *writer) conditions(ctx context.Context, previous []commonv1.Condition) []commonv1.Condition {
-	x, generation := &w.client.XR, w.reconciledGeneration()
-	synced, ready := syncedCondition(w.Failure, generation), readyCondition(previous, w.Values, generation)
+	x := &w.client.XR
+	generation := w.reconciledGeneration()
+	synced := syncedCondition(w.Failure, generation)
+	ready := readyCondition(previous, w.Values, generation)
 	if w.Failure == nil {
 		synced.Message = IgnoredCompositionRef(w.Selection)
 	}
@@ -50,7 +52,8 @@ func (w *writer) conditions(ctx context.Context, previous []commonv1.Condition) 
 	conditions = append(conditions, w.Responsive)
 	// Each of these is present only while it needs attention; see isSafeguardCondition.
 	for _, c := range []*commonv1.Condition{heldCondition(previous, w.Values), w.claimMissingCondition(ctx)} {
-		if c != nil && (!x.Before.IsDeleting() || x.Latest.EffectiveDeletionPolicy() == v1.DeletionPipeline) {
+		runsPipeline := !x.Before.IsDeleting() || x.Latest.EffectiveDeletionPolicy() == v1.DeletionPipeline
+		if c != nil && runsPipeline {
 			conditions = append(conditions, *c)
 		}
 	}
@@ -69,7 +72,8 @@ func isSafeguardCondition(c commonv1.Condition) bool {
 // the resource references increments the XR's generation, but its response can also contain a user's
 // edit that the pipeline has not received.
 func (w *writer) reconciledGeneration() int64 {
-	composed, latest := w.Job.XR, w.client.XR.Latest
+	composed := w.Job.XR
+	latest := w.client.XR.Latest
 	if w.Job.Revision != nil && composed.GetGeneration() != latest.GetGeneration() && composed.SpecHash() != latest.SpecHash() {
 		return composed.GetGeneration()
 	}
@@ -84,6 +88,7 @@ func customConditions(previous, desired []commonv1.Condition, err error) []commo
 	for _, c := range previous {
 		switch {
 		case commonv1.IsSystemConditionType(c.Type) || findCondition(desired, c.Type) != nil:
+			continue
 		case isFatal(err):
 			conditions = append(conditions, commonv1.Unknown(c.Type, commonv1.ReasonFatalError, "The pipeline ended before this condition was set."))
 		default:
@@ -106,7 +111,8 @@ func syncedCondition(err error, generation int64) commonv1.Condition {
 	case function.IsInstalling(err):
 		c.Reason = commonv1.ReasonWaitingForFunction
 	default:
-		c.Status, c.Reason = corev1.ConditionFalse, commonv1.ReasonReconcileError
+		c.Status = corev1.ConditionFalse
+		c.Reason = commonv1.ReasonReconcileError
 	}
 	return c
 }
@@ -129,7 +135,9 @@ func readyCondition(previous []commonv1.Condition, v *model.Values, generation i
 	// As in Crossplane, an invalid resource does not keep the condition from being updated.
 	applyFailed := slices.ContainsFunc(v.Results.Resources, func(r model.Applied) bool { return r.Err != nil && !apierrors.IsInvalid(r.Err) })
 	switch {
-	case last != nil && (!v.Results.Complete || applyFailed && last.Status == corev1.ConditionTrue):
+	case last != nil && !v.Results.Complete:
+		return *last
+	case last != nil && applyFailed && last.Status == corev1.ConditionTrue:
 		return *last
 	case !v.Results.Complete:
 		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "Nothing has been composed yet.")
@@ -184,7 +192,8 @@ func rescueCommand(r model.Applied, spec map[string]any, v *model.Values) string
 
 // teardownCondition returns a Ready condition that describes what a deleting XR waits for.
 func (w *writer) teardownCondition() commonv1.Condition {
-	x, message := w.client.XR.Latest, "Waiting for the pipeline to finish the teardown"
+	x := w.client.XR.Latest
+	message := "Waiting for the pipeline to finish the teardown"
 	if x.EffectiveDeletionPolicy() != v1.DeletionPipeline {
 		message = "Waiting for the composed resources to be deleted"
 	}
@@ -193,7 +202,8 @@ func (w *writer) teardownCondition() commonv1.Condition {
 	for _, o := range controlled {
 		remaining = append(remaining, o.Ref.GVK.Kind+"/"+o.Ref.Name)
 	}
-	if slices.Sort(remaining); len(remaining) > 0 {
+	slices.Sort(remaining)
+	if len(remaining) > 0 {
 		message += ". Remaining: " + joinNames(remaining)
 	}
 	if w.Results.InUse {
@@ -227,7 +237,8 @@ func heldCondition(previous []commonv1.Condition, v *model.Values) *commonv1.Con
 	if d == nil {
 		return findCondition(previous, commonv1.TypeDeletionsHeld)
 	}
-	reason, messages := hold.Reason(d.Decision), holdCauses(v)
+	reason := hold.Reason(d.Decision)
+	messages := holdCauses(v)
 	if d.EndDelayed != "" {
 		messages = append(messages, "The deletion of the XR waits because "+d.EndDelayed)
 	}
@@ -239,7 +250,8 @@ func heldCondition(previous []commonv1.Condition, v *model.Values) *commonv1.Con
 	}
 	for _, nested := range d.Nested {
 		c := findCondition(nested.Conditions(), commonv1.TypeDeletionsHeld)
-		reason, messages = cmp.Or(reason, c.Reason), append(messages, fmt.Sprintf("At %s: %s", xr.IDOf(nested.Unstructured), c.Message))
+		reason = cmp.Or(reason, c.Reason)
+		messages = append(messages, fmt.Sprintf("At %s: %s", xr.IDOf(nested.Unstructured), c.Message))
 	}
 	if reason == "" {
 		return nil
@@ -259,7 +271,8 @@ func holdCauses(v *model.Values) (messages []string) {
 // claimMissingCondition returns the ClaimMissing condition, or nil. Such an XR is only reported,
 // never deleted: removing a claim's finalizer is a way to keep its XR.
 func (w *writer) claimMissingCondition(ctx context.Context) *commonv1.Condition {
-	x, xrd := w.client.XR.Latest, w.Selection.XRD
+	x := w.client.XR.Latest
+	xrd := w.Selection.XRD
 	kind, key := x.ClaimRef()
 	previous := findCondition(x.Conditions(), commonv1.TypeClaimMissing)
 	switch {
@@ -269,7 +282,8 @@ func (w *writer) claimMissingCondition(ctx context.Context) *commonv1.Condition 
 		return previous
 	}
 	reason := x.ClaimMissing(w.Claim(key))
-	if reason != "" && (previous == nil || previous.Reason != reason) {
+	alreadyReported := previous != nil && previous.Reason == reason
+	if reason != "" && !alreadyReported {
 		// The cache of the claims may be starting, or older than that of the XRs.
 		claims := w.client.Dynamic.Resource(w.client.XR.Resource.GroupVersion().WithResource(xrd.Spec.ClaimNames.Plural))
 		claim, err := claims.Namespace(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})

@@ -46,7 +46,8 @@ func (r *Reporter) event(x *cluster.XR, eventType, reason, note string) {
 func (r *Reporter) Changes(ctx context.Context, x *cluster.XR, v *model.Values) {
 	queue := &v.Plan.Memory.Deletions
 	if d := v.Plan.Deletions; d != nil && len(d.Scheduled) > 0 {
-		trigger, scheduled := queue.Get(d.Scheduled[len(d.Scheduled)-1].Object.GetUID()).Trigger, make([]string, len(d.Scheduled))
+		trigger := queue.Get(d.Scheduled[len(d.Scheduled)-1].Object.GetUID()).Trigger
+		scheduled := make([]string, len(d.Scheduled))
 		for i, o := range d.Scheduled {
 			scheduled[i] = o.Ref.String()
 		}
@@ -90,14 +91,16 @@ func (w *writer) recordEvents(o Outcome, d draft) {
 	if o.Ending == Outdated || o.Ending == NotFound {
 		return // a retry records them
 	}
-	x, last := &w.client.XR, w.memory.results
+	x := &w.client.XR
+	last := w.memory.results
 	isQuiet := last == nil && x.Before.HasCondition(commonv1.TypeSynced) && !w.changed
 	w.memory.results = map[uint64]struct{}{}
 	for _, result := range w.Messages() {
 		hash := hashOf(result)
 		_, old := last[hash]
 		_, again := w.memory.results[hash]
-		if w.memory.results[hash] = struct{}{}; !old && !again && !isQuiet {
+		w.memory.results[hash] = struct{}{}
+		if !old && !again && !isQuiet {
 			w.event(x, result.EventType(), result.Reason, result.Note())
 			w.recordClaimEvent(result)
 		}
@@ -162,10 +165,12 @@ func (w *writer) recordConditionEvents(d draft) {
 	before := x.Before.Conditions()
 	for _, c := range d.conditions {
 		old := findCondition(before, c.Type)
-		isNew := conditionChanged(old, c) || old == nil && isSafeguardCondition(c)
+		safeguardAppears := old == nil && isSafeguardCondition(c)
+		isNew := conditionChanged(old, c) || safeguardAppears
 		if c.Type == commonv1.TypeSynced && !isWaiting(c) {
 			// Report recovery even if the XR was waiting between the failure and now.
-			isNew = isNew || w.memory.failureReported && c.Status == corev1.ConditionTrue
+			recovers := w.memory.failureReported && c.Status == corev1.ConditionTrue
+			isNew = isNew || recovers
 			w.memory.failureReported = c.Status == corev1.ConditionFalse && c.Reason != commonv1.ReasonReconcilePaused
 		}
 		if c.Type == commonv1.TypeHealthy {
@@ -184,7 +189,8 @@ func isWaiting(c commonv1.Condition) bool {
 // startsFailing is the only transition of Healthy that has an event, unless the XR's own failure has that of
 // Synced. The others occur in every update.
 func startsFailing(old *commonv1.Condition, c commonv1.Condition) bool {
-	return c.Status == corev1.ConditionFalse && (old == nil || old.Status != c.Status)
+	wasFailing := old != nil && old.Status == corev1.ConditionFalse
+	return c.Status == corev1.ConditionFalse && !wasFailing
 }
 
 // conditionChanged reports whether the transition from old to c warrants an event. Normally the
@@ -206,7 +212,8 @@ func conditionChanged(old *commonv1.Condition, c commonv1.Condition) bool {
 }
 
 func eventTypeOf(c commonv1.Condition) string {
-	if c.Status == corev1.ConditionTrue && !isSafeguardCondition(c) || c.Reason == commonv1.ReasonReconcilePaused {
+	isGood := c.Status == corev1.ConditionTrue && !isSafeguardCondition(c)
+	if isGood || c.Reason == commonv1.ReasonReconcilePaused {
 		return corev1.EventTypeNormal
 	}
 	return corev1.EventTypeWarning

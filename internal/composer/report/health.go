@@ -26,7 +26,8 @@ import (
 // assessHealth returns Healthy, the progress condition, and when they change without an event. The conditions
 // must include Synced and Ready.
 func (w *writer) assessHealth(conditions []commonv1.Condition) (healthy, progress commonv1.Condition, expires time.Time) {
-	synced, isReady := *findCondition(conditions, commonv1.TypeSynced), findCondition(conditions, commonv1.TypeReady).Status == corev1.ConditionTrue
+	synced := *findCondition(conditions, commonv1.TypeSynced)
+	isReady := findCondition(conditions, commonv1.TypeReady).Status == corev1.ConditionTrue
 	stalled := w.stalledReason(synced, isReady)
 	summary, expires := w.resourceHealth()
 	switch {
@@ -97,7 +98,9 @@ func (w *writer) stalledReason(synced commonv1.Condition, isReady bool) string {
 		return commonv1.ReasonFatalResult
 	case slices.ContainsFunc(w.Results.Resources, func(r model.Applied) bool { return r.Object != nil && apierrors.IsInvalid(r.Err) }):
 		return commonv1.ReasonInvalidUpdate
-	case (w.Selection.Unresolved || errors.As(w.Failure, new(function.NotInstalledError))) && w.failurePersists(synced, isReady):
+	}
+	unavailable := w.Selection.Unresolved || errors.As(w.Failure, new(function.NotInstalledError))
+	if unavailable && w.failurePersists(synced, isReady) {
 		return commonv1.ReasonPipelineUnavailable
 	}
 	return ""
@@ -106,7 +109,8 @@ func (w *writer) stalledReason(synced commonv1.Condition, isReady bool) string {
 // needsEdit reports whether the failure is a refusal, or a fatal result despite complete inputs.
 func needsEdit(failure error) bool {
 	fatal, isFatal := errors.AsType[*pipeline.FatalError](failure)
-	return isFatal && !fatal.MissingInput || errors.Is(failure, guard.ErrRefused)
+	fatalWithAllInputs := isFatal && !fatal.MissingInput
+	return fatalWithAllInputs || errors.Is(failure, guard.ErrRefused)
 }
 
 // StallDelay gives a deployment tool time to apply the objects that a ready XR refers to.
@@ -126,5 +130,8 @@ func (w *writer) failurePersists(synced commonv1.Condition, isReady bool) bool {
 // losesHealth also counts the end of a pause, so that no deadline includes the time in which health was not assessed.
 func losesHealth(last, next commonv1.Condition) bool {
 	resumes := last.Reason == commonv1.ReasonReconcilePaused && next.Reason != last.Reason
-	return next.Status != corev1.ConditionTrue && (last.Status == corev1.ConditionTrue || resumes)
+	if next.Status == corev1.ConditionTrue {
+		return false
+	}
+	return last.Status == corev1.ConditionTrue || resumes
 }

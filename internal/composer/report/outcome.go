@@ -115,11 +115,12 @@ func (r *Reporter) Abort(x *cluster.XR, in Input, m *Memory) (_ Outcome, aborted
 		return Outcome{Ending: Outdated, Result: ResultOutdated}, true
 	}
 	call, isCall := errors.AsType[*function.CallError](in.Failure)
+	waitsAfterRestart := m.results == nil && isOnlyWaiting(x.Before, in.Failure)
 	limit := StatusGracePeriod
 	switch {
 	case isCall && call.Throttled: // The function may be healthy, and is at its concurrency limit.
 		limit = max(limit, r.BusyTimeout)
-	case !IsWaitingForRevision(in.Failure) && (m.results != nil || !isOnlyWaiting(x.Before, in.Failure)):
+	case !IsWaitingForRevision(in.Failure) && !waitsAfterRestart:
 		m.deferredSince = time.Time{}
 		return Outcome{}, false
 	}

@@ -22,7 +22,8 @@ import (
 // DryRun applies the status that the pipeline desires in a preview. The fields that the operator sets
 // keep their values, because they depend on the time and on other controllers.
 func DryRun(ctx context.Context, c *cluster.Client, v *model.Values) error {
-	owned, status := c.XR.OwnedStatus(), map[string]any{}
+	owned := c.XR.OwnedStatus()
+	status := map[string]any{}
 	maps.Copy(status, v.Desired.Status.Fields)
 	kept := []string{"conditions", "claimConditionTypes", "lastHandledReconcileAt", xr.FieldDeletionHolds, xr.FieldRecords, connectionDetails}
 	if !xcrd.DefinesObservedGeneration(v.Job.XRD) {
@@ -51,7 +52,8 @@ func ChangesConditions(before xr.XR, v *model.Values) bool {
 // Warnings returns what a reconcile would report in warning events and safeguard conditions. It omits
 // abandoned and invalid resources, which a preview reports as losses and errors.
 func Warnings(v *model.Values) []string {
-	warnings, deletions := slices.Clone(v.Results.Notes), v.Plan.Deletions
+	warnings := slices.Clone(v.Results.Notes)
+	deletions := v.Plan.Deletions
 	if deletions != nil && len(deletions.SuggestedMoves) > 0 {
 		moves, _ := json.Marshal(deletions.SuggestedMoves) //nolint:errchkjson // The values are strings.
 		warnings = append(warnings, fmt.Sprintf("if resources were renamed, keep their objects by annotating the Composition with %s: '%s'", v1.AnnotationMoved, moves))

@@ -183,7 +183,8 @@ const connectionDetails = "connectionDetails"
 
 // desiredStatus combines the pipeline's status with the fields and conditions that the operator sets.
 func (w *writer) desiredStatus(ctx context.Context) draft {
-	x, legacy := w.client.XR.Latest, w.client.XR.Job().Scope == v1.ScopeLegacyCluster
+	x := w.client.XR.Latest
+	legacy := w.client.XR.Job().Scope == v1.ScopeLegacyCluster
 	fields, previous := w.owned()
 	published, isPublished := fields[connectionDetails]
 	if w.Results.Complete {
@@ -217,7 +218,8 @@ func (w *writer) desiredStatus(ctx context.Context) draft {
 // manager owns. System conditions are always included, even if Crossplane set them before a
 // migration.
 func (w *writer) owned() (fields map[string]any, conditions []commonv1.Condition) {
-	if fields = w.client.XR.OwnedStatus(); fields == nil {
+	fields = w.client.XR.OwnedStatus()
+	if fields == nil {
 		fields = map[string]any{}
 	}
 	owned, _ := fields["conditions"].([]any)
@@ -254,7 +256,8 @@ func (w *writer) finish(ctx context.Context, d draft, healthy, progress commonv1
 	if err := w.client.Cache.Get(ctx, client.ObjectKey{Name: w.client.XR.Job().Definition}, xrd, client.UnsafeDisableDeepCopy); err != nil {
 		return d // The XRD was deleted, so the controller is about to stop.
 	}
-	if d.ownsGeneration = xcrd.DefinesObservedGeneration(xrd); !d.ownsGeneration {
+	d.ownsGeneration = xcrd.DefinesObservedGeneration(xrd)
+	if !d.ownsGeneration {
 		x.SetObservedGeneration(d.fields, healthy.ObservedGeneration)
 	}
 	return d
@@ -298,7 +301,8 @@ func (w *writer) holds() (holds []xr.Hold) {
 	listed := 0
 	for _, nested := range w.Plan.Deletions.Nested {
 		for _, held := range nested.Holds() {
-			if listed += len(held.Resources); listed <= hold.MaxListed {
+			listed += len(held.Resources)
+			if listed <= hold.MaxListed {
 				holds = append(holds, held)
 			}
 		}

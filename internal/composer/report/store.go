@@ -25,7 +25,9 @@ import (
 // atLeastConditions, it settles for the conditions if the API server rejects the apply.
 func (w *writer) store(ctx context.Context, d draft, atLeastConditions bool) error {
 	changed, err := w.client.XR.ApplyStatus(ctx, d.fields)
-	if w.changed = w.changed || changed; err != nil && !(atLeastConditions && cluster.IsRejected(err)) {
+	w.changed = w.changed || changed
+	onlyConditions := err != nil && atLeastConditions && cluster.IsRejected(err)
+	if err != nil && !onlyConditions {
 		return w.Desired.Pipeline.Secrets.Error(err) // The API server quotes the values that it rejects.
 	}
 	err = w.patchConditions(ctx, d.fields)
@@ -39,11 +41,14 @@ func (w *writer) store(ctx context.Context, d draft, atLeastConditions bool) err
 // finds that they are, and makes no request.
 func (w *writer) patchConditions(ctx context.Context, status map[string]any) error {
 	x := w.client.XR.Latest
-	desired, next := w.client.XR.As(&unstructured.Unstructured{Object: map[string]any{"status": status}}), x.Fork()
-	stored, wanted := x.Conditions(), desired.Conditions()
+	desired := w.client.XR.As(&unstructured.Unstructured{Object: map[string]any{"status": status}})
+	next := x.Fork()
+	stored := x.Conditions()
+	wanted := desired.Conditions()
 	var outdated []string
 	for _, c := range stored {
-		if findCondition(wanted, c.Type) == nil && (c.IsProgress() || isSafeguardCondition(c)) {
+		isTemporary := c.IsProgress() || isSafeguardCondition(c)
+		if isTemporary && findCondition(wanted, c.Type) == nil {
 			outdated = append(outdated, c.Type)
 		}
 	}
