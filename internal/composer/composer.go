@@ -98,7 +98,8 @@ func (r *Request) begin(now time.Time) {
 // end keeps the time in which the XR is paused or its pipeline fails from counting as grace period. Conflicts and
 // busy functions are exempt, so that load cannot starve a deletion.
 func (r *Request) end(o report.Outcome) {
-	if !r.Values.Plan.IsFinal() && (!o.IsAborted() || report.IsWaitingForRevision(o.Err)) {
+	keepsRunning := o.IsAborted() && !report.IsWaitingForRevision(o.Err)
+	if !r.Values.Plan.IsFinal() && !keepsRunning {
 		r.Memory.Plan.Deletions.Interrupt()
 		r.Memory.Plan.Updates = model.GracePeriods{}
 	}
@@ -111,11 +112,15 @@ func (r *Request) selectionInput() selection.Input {
 
 // newJob must follow the write of the selection, which is not a user's edit.
 func (r *Request) newJob() (job model.Job, err error) {
-	selected, memory := r.Values.Selection, &r.Memory.Plan
-	if job = r.Client.XR.Job(); r.Client.XR.Written {
+	selected := r.Values.Selection
+	memory := &r.Memory.Plan
+	job = r.Client.XR.Job()
+	if r.Client.XR.Written {
 		memory.Deletions.SetBaseline(job.XR)
 	}
-	job.XRD, job.Revision, job.Refresh = selected.XRD, selected.Revision, r.Refresh
+	job.XRD = selected.XRD
+	job.Revision = selected.Revision
+	job.Refresh = r.Refresh
 	job.Hold = memory.Deletions.Hold()
 	if job.GracePeriod, err = v1.DeletionGracePeriod(selected.Revision.Annotations, job.DeletionGracePeriod); err != nil {
 		return model.Job{}, fmt.Errorf("cannot use Composition %q: %w", selected.Composition, err)
@@ -128,7 +133,7 @@ func newHoldID() string {
 	return strings.ToLower(rand.Text()[:length])
 }
 
-// recordAndTrack reports the writes of the values, and commits its dependencies to the tracker unless it has failed.
+// recordAndTrack reports the writes of the reconcile, and commits its dependencies to the tracker unless it has failed.
 func (c *Composer) recordAndTrack(ctx context.Context, r *Request, failure error) error {
 	v := &r.Values
 	c.Reporter.Changes(ctx, &r.Client.XR, v)
@@ -158,7 +163,8 @@ func (c *Composer) pause(ctx context.Context, r *Request) report.Outcome {
 
 // report writes the status and the events of a reconcile that has ended with the failure, which may be nil.
 func (c *Composer) report(ctx context.Context, r *Request, failure error) report.Outcome {
-	if o, aborted := c.Reporter.Abort(&r.Client.XR, report.Input{Values: &r.Values, Failure: failure, Now: c.Clock.Now()}, &r.Memory.Report); aborted {
+	in := report.Input{Values: &r.Values, Failure: failure, Now: c.Clock.Now()}
+	if o, aborted := c.Reporter.Abort(&r.Client.XR, in, &r.Memory.Report); aborted {
 		return o
 	}
 	if failure != nil && !apierror.IsWatchStarting(failure) {

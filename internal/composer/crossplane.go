@@ -20,7 +20,8 @@ func ComposeAsCrossplane(ctx context.Context, r *Request) (err error) {
 	v := &r.Values
 	defer func() { err = v.Desired.Pipeline.Secrets.Error(err) }()
 	v.Job = r.Client.XR.Job()
-	v.Job.XRD, v.Job.Revision = v.Selection.XRD, v.Selection.Revision
+	v.Job.XRD = v.Selection.XRD
+	v.Job.Revision = v.Selection.Revision
 	if v.Observed, err = observe.Resources(ctx, r.Client, &v.Job, nil); err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@
 package composer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -29,7 +28,8 @@ func (c *Composer) Reconcile(ctx context.Context, r *Request) (o report.Outcome)
 	case x.IsDeleting():
 		o = c.tearDown(ctx, r)
 	default:
-		o = c.report(ctx, r, c.sync(ctx, r))
+		err := c.sync(ctx, r)
+		o = c.report(ctx, r, err)
 	}
 	r.end(o)
 	return o
@@ -37,17 +37,25 @@ func (c *Composer) Reconcile(ctx context.Context, r *Request) (o report.Outcome)
 
 // sync selects the XR's revision, stores the selection, and composes the XR.
 func (c *Composer) sync(ctx context.Context, r *Request) (err error) {
-	if err := cmp.Or(execute.Migrate(ctx, r.Client), r.Unreadable); err != nil { // It takes over Crossplane's fields.
+	if err := execute.Migrate(ctx, r.Client); err != nil { // It takes over Crossplane's fields.
 		return err
 	}
+	if r.Unreadable != nil {
+		return r.Unreadable
+	}
 	r.Values.Selection, err = selection.Select(ctx, r.Client.Cache, r.selectionInput())
-	if err = cmp.Or(recordPolicy(ctx, r), err); err != nil { // Even an unusable revision sets the deletion policy.
+	// Even an unusable revision sets the deletion policy.
+	if policyErr := recordPolicy(ctx, r); policyErr != nil {
+		return keepTeardownLabels(ctx, r, policyErr)
+	}
+	if err != nil {
 		return keepTeardownLabels(ctx, r, err)
 	}
 	if err := execute.Selection(ctx, r.Client, r.Values.Selection); err != nil {
 		return err
 	}
-	return c.recordAndTrack(ctx, r, c.Compose(ctx, r))
+	err = c.Compose(ctx, r)
+	return c.recordAndTrack(ctx, r, err)
 }
 
 // Compose runs the stages from observe to execute, for a reconcile or a preview. The XR must have r.Values.Selection.
@@ -58,7 +66,9 @@ func (c *Composer) Compose(ctx context.Context, r *Request) (err error) {
 		return err
 	}
 	for range maxAttempts { // Anything irreversible takes at least two.
-		if err = c.attempt(ctx, r); !errors.Is(err, observe.ErrIncomplete) && !errors.Is(err, errUnverified) {
+		err = c.attempt(ctx, r)
+		mustRepeat := errors.Is(err, observe.ErrIncomplete) || errors.Is(err, errUnverified)
+		if !mustRepeat {
 			break
 		}
 	}
@@ -71,7 +81,8 @@ func (c *Composer) Compose(ctx context.Context, r *Request) (err error) {
 
 // attempt observes, runs the pipeline and plans. It writes nothing.
 func (c *Composer) attempt(ctx context.Context, r *Request) (err error) {
-	v, rediscovered := &r.Values, r.Values.Observed.Rediscovered
+	v := &r.Values
+	rediscovered := r.Values.Observed.Rediscovered
 	*v = model.Values{Selection: v.Selection, Job: v.Job}
 	if v.Observed, err = observe.Resources(ctx, r.Client, &v.Job, rediscovered); err != nil {
 		return err
@@ -88,7 +99,9 @@ func (c *Composer) attempt(ctx context.Context, r *Request) (err error) {
 
 // plan plans again until the plan has all that it asks for.
 func (c *Composer) plan(ctx context.Context, r *Request) (err error) {
-	v, now, holdID := &r.Values, c.Clock.Now(), newHoldID()
+	v := &r.Values
+	now := c.Clock.Now()
+	holdID := newHoldID()
 	for err == nil && !v.Plan.IsFinal() {
 		v.Plan, err = plan.Make(plan.Input{Values: v, Memory: r.Memory.Plan, Now: now, HoldID: holdID})
 		r.Memory.Plan = v.Plan.Memory

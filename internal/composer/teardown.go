@@ -4,7 +4,6 @@
 package composer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,7 +28,8 @@ import (
 // tearDown follows the policy that a deleting XR has recorded, and then removes the finalizer. The XR stays in
 // the tracker until its delete event arrives.
 func (c *Composer) tearDown(ctx context.Context, r *Request) report.Outcome {
-	x, ignoredBecause := &r.Client.XR, ""
+	x := &r.Client.XR
+	ignoredBecause := ""
 	if x.Latest.DeletionPolicy() != "" && r.Memory.finalizedVersion != x.Latest.GetResourceVersion() {
 		var err error
 		if ignoredBecause, err = c.followPolicy(ctx, r); err != nil || !r.Values.Plan.EndsTeardown {
@@ -72,10 +72,15 @@ func (c *Composer) deleteAll(ctx context.Context, r *Request) error {
 	if err := recordPolicy(ctx, r); err != nil {
 		return err
 	}
-	if unchanged, err := isUnchanged(ctx, &r.Client.XR); !unchanged {
-		return cmp.Or(err, r.Client.XR.Changed())
+	unchanged, err := isUnchanged(ctx, &r.Client.XR)
+	if err != nil {
+		return err
 	}
-	return c.recordAndTrack(ctx, r, DeleteAll(ctx, r))
+	if !unchanged {
+		return r.Client.XR.Changed()
+	}
+	err = DeleteAll(ctx, r)
+	return c.recordAndTrack(ctx, r, err)
 }
 
 // DeleteAll deletes the resources that a deleting XR controls, without running its pipeline. It can return
@@ -96,12 +101,14 @@ func (c *Composer) release(ctx context.Context, r *Request) error {
 	v := r.withoutPipeline()
 	v.Job.Guarded = false
 	var readErr, err error
-	if v.Observed, readErr = observe.Found(ctx, r.Client, &v.Job); errors.Is(readErr, model.ErrOrphaned) {
+	v.Observed, readErr = observe.Found(ctx, r.Client, &v.Job)
+	if errors.Is(readErr, model.ErrOrphaned) {
 		readErr = nil
 	}
 	v.Plan = plan.Release(&v.Job, &v.Observed)
 	v.Results, err = execute.Removals(ctx, r.Client, v)
-	if err = errors.Join(readErr, err); v.Results.InUse {
+	err = errors.Join(readErr, err)
+	if v.Results.InUse {
 		v.Plan.EndsTeardown = false
 	} else {
 		err = syncTeardownLabels(ctx, r.Client, v, err)
@@ -153,7 +160,8 @@ func (r *Request) withoutPipeline() *model.Values {
 
 // recordPolicy stores the selected deletion policy if it has changed. A stale cache must not end a Pipeline teardown.
 func recordPolicy(ctx context.Context, r *Request) error {
-	policy, x := r.Values.Selection.DeletionPolicy, r.Client.XR.Latest
+	policy := r.Values.Selection.DeletionPolicy
+	x := r.Client.XR.Latest
 	if policy == "" {
 		return nil
 	}

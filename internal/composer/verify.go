@@ -4,7 +4,6 @@
 package composer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,14 +32,21 @@ var errUnverified = errors.New("cannot verify a deletion, because the pipeline r
 // verify catches up with the API server, and reports whether the plan used current data. If it read an input
 // before that input's cache was checked, the error errUnverified requests another attempt.
 func (c *Composer) verify(ctx context.Context, r *Request) (*model.Verification, error) {
-	v, due := &r.Values, r.Values.Plan.Irreversible
+	v := &r.Values
+	due := r.Values.Plan.Irreversible
 	parentPending, behind := r.Engine.CatchUp(ctx, due.Since)
-	if behind == nil && (r.checked == nil || !r.checked.HasAll(due.Inputs...)) {
-		r.checked, v.Job.BypassCache = r.checked.Union(sets.New(due.Inputs...)), true
+	readAfterCheck := r.checked != nil && r.checked.HasAll(due.Inputs...)
+	if behind == nil && !readAfterCheck {
+		r.checked = r.checked.Union(sets.New(due.Inputs...))
+		v.Job.BypassCache = true
 		return nil, errUnverified
 	}
 	if behind == nil {
-		behind = cmp.Or(checkSelection(ctx, r), checkProtection(ctx, r))
+		behind = checkSelection(ctx, r)
+		protectionErr := checkProtection(ctx, r)
+		if behind == nil {
+			behind = protectionErr
+		}
 	}
 	var verification model.Verification
 	var err error
@@ -50,8 +56,7 @@ func (c *Composer) verify(ctx context.Context, r *Request) (*model.Verification,
 		if len(due.Updates) > 0 {
 			log.FromContext(ctx).Info("Delaying updates that stop orphaning external resources", "cause", verification.Lag)
 		}
-	case parentPending: // A parent XR may be about to correct the spec.
-	default:
+	case !parentPending: // A pending parent XR may be about to correct the spec.
 		if err = r.Client.Host.ValidateCaches(ctx, true); err == nil {
 			verification.Current, err = isUnchanged(ctx, &r.Client.XR)
 		}
@@ -88,11 +93,14 @@ func checkSelection(ctx context.Context, r *Request) error {
 	for i := range s.Candidates {
 		revisions[s.Candidates[i].Name] = s.Candidates[i].ResourceVersion
 	}
-	return cmp.Or(
-		checkVersions(ctx, api, v1.GroupVersion.WithKind(v1.KindComposition), client.MatchingFields{"metadata.name": s.Composition},
-			map[string]string{s.Composition: composition.ResourceVersion}),
-		checkVersions(ctx, api, v1.GroupVersion.WithKind(v1.KindCompositionRevision), client.MatchingLabels{v1.LabelCompositionName: s.Composition}, revisions),
-	)
+	compositionErr := checkVersions(ctx, api, v1.GroupVersion.WithKind(v1.KindComposition),
+		client.MatchingFields{"metadata.name": s.Composition}, map[string]string{s.Composition: composition.ResourceVersion})
+	revisionsErr := checkVersions(ctx, api, v1.GroupVersion.WithKind(v1.KindCompositionRevision),
+		client.MatchingLabels{v1.LabelCompositionName: s.Composition}, revisions)
+	if compositionErr != nil {
+		return compositionErr
+	}
+	return revisionsErr
 }
 
 // checkVersions compares cached resource versions, by name, with those of the selected objects.
@@ -122,10 +130,13 @@ func isUnchanged(ctx context.Context, x *cluster.XR) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("cannot read the XR before deleting its resources: %w", apierror.Stable(err))
 	}
-	live, seen := x.As(stored), x.Latest
-	return live.GetUID() == seen.GetUID() && live.GetGeneration() == seen.GetGeneration() &&
-		live.IsDeleting() == seen.IsDeleting() && live.EffectiveDeletionPolicy() == seen.EffectiveDeletionPolicy() &&
-		maps.Equal(live.GetLabels(), seen.GetLabels()) && maps.Equal(visibleAnnotations(stored), visibleAnnotations(seen.Unstructured)), nil
+	live := x.As(stored)
+	seen := x.Latest
+	sameSpec := live.GetUID() == seen.GetUID() && live.GetGeneration() == seen.GetGeneration()
+	sameDeletion := live.IsDeleting() == seen.IsDeleting() && live.EffectiveDeletionPolicy() == seen.EffectiveDeletionPolicy()
+	sameMetadata := maps.Equal(live.GetLabels(), seen.GetLabels()) &&
+		maps.Equal(visibleAnnotations(stored), visibleAnnotations(seen.Unstructured))
+	return sameSpec && sameDeletion && sameMetadata, nil
 }
 
 // visibleAnnotations returns the annotations that functions receive. The cache omits others.

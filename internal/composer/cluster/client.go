@@ -47,7 +47,8 @@ func NewClient(clients Clients, settings model.Settings, host Host, stored *unst
 	c := &Client{Clients: clients, Host: host, informers: map[model.Identity]Objects{}}
 	c.XR = XR{Resource: resource, settings: settings, epoch: epoch, host: host, applier: clients.Applier}
 	c.XR.API = c.For(stored.GetNamespace(), resource)
-	c.XR.Before, c.XR.Latest = c.XR.As(stored), c.XR.As(stored)
+	c.XR.Before = c.XR.As(stored)
+	c.XR.Latest = c.XR.As(stored)
 	c.manager = model.FieldManagerOf(c.XR.Before)
 	return c
 }

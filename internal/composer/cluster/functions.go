@@ -32,7 +32,8 @@ func (f Functions) Run(ctx context.Context, steps []v1.PipelineStep, observed *f
 
 // RunStep implements pipeline.StepRunner.
 func (f Functions) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.StepResult, error) {
-	x, revision := f.Job.XR, f.Job.Revision
+	x := f.Job.XR
+	revision := f.Job.Revision
 	return f.Client.Runner.Run(ctx, functionrunner.Step{
 		Step: step, XR: client.ObjectKeyFromObject(x), Kind: x.GroupVersionKind(), UID: x.GetUID(), From: f.Client.Host,
 		Revision: revision.Name, ResponseTTL: revision.Annotations[pkgv1.AnnotationResponseTTL], BypassCache: f.Job.BypassCache,

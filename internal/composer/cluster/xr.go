@@ -60,7 +60,8 @@ func (x *XR) Job() model.Job {
 
 // Stored records the API server's response to a write.
 func (x *XR) Stored(obj *unstructured.Unstructured) {
-	x.Latest, x.Written = x.As(obj), true
+	x.Latest = x.As(obj)
+	x.Written = true
 	x.host.Wrote(obj)
 }
 
@@ -82,7 +83,8 @@ func (x *XR) Request(manager string) apply.Request {
 func (x *XR) StatusRequest(status map[string]any, policy v1.DeletionPolicy) apply.Request {
 	req := x.Request(v1.CompositeFieldManager)
 	req.Object.SetUID(req.Owner)
-	req.Subresource, req.Object.Object["status"] = "status", status
+	req.Subresource = "status"
+	req.Object.Object["status"] = status
 	x.As(req.Object).SetDeletionPolicy(policy)
 	return req
 }
@@ -117,7 +119,8 @@ func (x *XR) Patch(ctx context.Context, patch map[string]any, subresources ...st
 	}
 	write := history.StartWrite(ctx, "patch", x.Latest.Unstructured, cmp.Or(subresources...))
 	stored, err := x.API.Patch(ctx, x.Latest.GetName(), types.MergePatchType, body, metav1.PatchOptions{FieldManager: v1.ClientSideManager}, subresources...)
-	if write.End(queryv1alpha1.WriteUpdate, err); err == nil {
+	write.End(queryv1alpha1.WriteUpdate, err)
+	if err == nil {
 		x.Stored(stored)
 	}
 	return err

@@ -38,7 +38,8 @@ func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevi
 		return state, desired, fmt.Errorf("cannot use CompositionRevision %q: %w", revision.Name, err)
 	}
 	state.Composed = clone(state.Composed)
-	for naming, done := identity.NewNaming(&state, moves), false; !done && err == nil; {
+	naming := identity.NewNaming(&state, moves)
+	for done := false; !done && err == nil; {
 		var observed *fnv1.State
 		if observed, err = naming.Observed(); err == nil {
 			rejected := desired.Pipeline
@@ -47,11 +48,13 @@ func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevi
 			done, err = naming.Accept(desired.Pipeline.Desired, err)
 		}
 	}
-	if desired.Status.Conditions = desired.Pipeline.Conditions; err != nil {
+	desired.Status.Conditions = desired.Pipeline.Conditions
+	if err != nil {
 		return state, desired, err
 	}
 	desired.Draft, err = identity.Render(&state, desired.Pipeline)
-	if desired.Status = desired.Draft.Status; err == nil {
+	desired.Status = desired.Draft.Status
+	if err == nil {
 		err = resolveScopes(ctx, env, &state, desired.Draft.Resources)
 	}
 	if err == nil {
@@ -70,11 +73,13 @@ func AsCrossplane(ctx context.Context, env Environment, revision *v1.Composition
 		return desired, err
 	}
 	desired.Draft, err = identity.AsCrossplane(&state, desired.Pipeline)
-	if desired.Status = desired.Draft.Status; err != nil {
+	desired.Status = desired.Draft.Status
+	if err != nil {
 		return desired, err
 	}
 	// For other XRs, Crossplane notices a wrong scope only when it applies the resource, after its deletions.
-	if err := resolveScopes(ctx, env, &state, desired.Draft.Resources); state.Scope == v1.ScopeNamespaced {
+	err = resolveScopes(ctx, env, &state, desired.Draft.Resources)
+	if state.Scope == v1.ScopeNamespaced {
 		return desired, err
 	}
 	return desired, ctx.Err()

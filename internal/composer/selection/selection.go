@@ -40,8 +40,12 @@ func Select(ctx context.Context, cache client.Reader, in Input) (model.Selection
 	s, policy, err := find(ctx, cache, in)
 	if s.Revision != nil {
 		// The policy of an unusable revision counts too, so that it can release a deleting XR.
-		s.DeletionPolicy, s.Record = changedPolicy(in, s.Revision), rollout.Assigned(policy, in.XR, s.Revision)
-		s.Reselected, err = isReselected(in, s), cmp.Or(err, revision.CheckUsable(s.Revision))
+		s.DeletionPolicy = changedPolicy(in, s.Revision)
+		s.Record = rollout.Assigned(policy, in.XR, s.Revision)
+		s.Reselected = isReselected(in, s)
+		if err == nil {
+			err = revision.CheckUsable(s.Revision)
+		}
 	}
 	s.Unresolved = err != nil && !errors.As(err, new(revision.PendingError))
 	return s, err
@@ -52,7 +56,8 @@ func find(ctx context.Context, cache client.Reader, in Input) (s model.Selection
 	if err := cache.Get(ctx, types.NamespacedName{Name: in.Definition}, s.XRD, client.UnsafeDisableDeepCopy); err != nil {
 		return s, nil, fmt.Errorf("cannot read CompositeResourceDefinition %q: %w", in.Definition, err)
 	}
-	if s.Revision = pinnedRevision(ctx, cache, in.XR, s.XRD); s.Revision != nil {
+	s.Revision = pinnedRevision(ctx, cache, in.XR, s.XRD)
+	if s.Revision != nil {
 		s.Composition = cmp.Or(in.XR.CompositionRef(), s.Revision.Labels[v1.LabelCompositionName])
 		policy, err = PolicyOf(ctx, cache, s.Composition)
 		return s, policy, err
@@ -72,7 +77,8 @@ func find(ctx context.Context, cache client.Reader, in Input) (s model.Selection
 		err = checkMove(ctx, cache, in.XR, s, selected, policy == nil && in.Revision == "")
 	}
 	if err == nil {
-		s.Revision, s.DefaultSelector = selected, revision.DefaultSelector(in.XR, s.XRD)
+		s.Revision = selected
+		s.DefaultSelector = revision.DefaultSelector(in.XR, s.XRD)
 	}
 	return s, policy, err
 }
@@ -80,13 +86,16 @@ func find(ctx context.Context, cache client.Reader, in Input) (s model.Selection
 // allowedRevision returns the revision that the XR may use now, and the policy that decided it, if any.
 func allowedRevision(ctx context.Context, cache client.Reader, in Input, s model.Selection) (r *v1.CompositionRevision, policy *v1alpha1.RolloutPolicy, err error) {
 	if in.Revision != "" {
-		if r = rollout.Revisions(s.Candidates).Named(in.Revision); r == nil {
+		r = rollout.Revisions(s.Candidates).Named(in.Revision)
+		if r == nil {
 			err = fmt.Errorf("cannot find revision %q of Composition %q", in.Revision, s.Composition)
 		}
 		return r, nil, err
 	}
-	switch policy, err = PolicyOf(ctx, cache, s.Composition); {
+	policy, err = PolicyOf(ctx, cache, s.Composition)
+	switch {
 	case err != nil:
+		return nil, policy, err
 	case policy == nil:
 		r, err = revision.Select(in.XR, s.XRD, s.Composition, s.Candidates)
 	default:
@@ -150,7 +159,8 @@ func checkMove(ctx context.Context, cache client.Reader, x xr.XR, s model.Select
 // Composition of its kind unless the XRD enforces one. If it returns nil, the ordinary selection
 // reports the cause.
 func pinnedRevision(ctx context.Context, cache client.Reader, x xr.XR, d *v1.CompositeResourceDefinition) *v1.CompositionRevision {
-	name, pinned := revision.Pinned(x, d), &v1.CompositionRevision{}
+	name := revision.Pinned(x, d)
+	pinned := &v1.CompositionRevision{}
 	if name == "" || d.Spec.EnforcedCompositionRef != nil {
 		return nil
 	}
@@ -165,12 +175,17 @@ func pinnedRevision(ctx context.Context, cache client.Reader, x xr.XR, d *v1.Com
 // revisions never had a policy records none, and only an explicit policy changes a teardown.
 func changedPolicy(in Input, r *v1.CompositionRevision) v1.DeletionPolicy {
 	recorded := in.XR.DeletionPolicy()
-	if in.Scope == v1.ScopeLegacyCluster || (recorded == "" || in.XR.IsDeleting()) && r.Spec.DeletionPolicy == "" {
+	if in.Scope == v1.ScopeLegacyCluster {
+		return ""
+	}
+	needsExplicitPolicy := recorded == "" || in.XR.IsDeleting()
+	if needsExplicitPolicy && r.Spec.DeletionPolicy == "" {
 		return ""
 	}
 	policy := cmp.Or(r.Spec.DeletionPolicy, v1.DeletionBackground)
 	// A pipeline that starts in the middle of a teardown could recreate the deleted resources.
-	if policy == recorded || in.XR.IsDeleting() && policy == v1.DeletionPipeline {
+	startsPipelineLate := in.XR.IsDeleting() && policy == v1.DeletionPipeline
+	if policy == recorded || startsPipelineLate {
 		return ""
 	}
 	return policy
@@ -179,7 +194,8 @@ func changedPolicy(in Input, r *v1.CompositionRevision) v1.DeletionPolicy {
 // isReselected reports whether the operator replaces the XR's selection. A template that renders an empty
 // reference erases the selection in each upgrade, and does not mean to change it. Crossplane stops such an XR.
 func isReselected(in Input, s model.Selection) bool {
-	erased := in.XR.HasEmptyCompositionRef() || in.XR.HasEmptyRevisionRef() && revision.IsManual(in.XR, s.XRD)
+	pinErased := in.XR.HasEmptyRevisionRef() && revision.IsManual(in.XR, s.XRD)
+	erased := in.XR.HasEmptyCompositionRef() || pinErased
 	return erased && len(in.XR.ResourceRefs()) > 0 && s.Revision.Name != cmp.Or(in.XR.CompositionRevisionRef(), in.Last)
 }
 
@@ -215,7 +231,8 @@ func selectionRemedy(x xr.XR, d *v1.CompositeResourceDefinition) string {
 	if d.Spec.EnforcedCompositionRef != nil {
 		return fmt.Sprintf("remove the immutable spec.enforcedCompositionRef of XRD %q and add it again with a Composition for %s", d.Name, x.GetAPIVersion())
 	}
-	prefix, object := "spec.crossplane.", "the XR"
+	prefix := "spec.crossplane."
+	object := "the XR"
 	if d.GetScope() == v1.ScopeLegacyCluster {
 		prefix = "spec."
 	}

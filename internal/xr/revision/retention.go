@@ -76,7 +76,8 @@ func (u *Uses) Unused(revisions []v1.CompositionRevision) []v1.CompositionRevisi
 			if !selector.Matches(labels.Set(r.Labels)) {
 				continue
 			}
-			if kept.Insert(r.Name); IsValidated(r) {
+			kept.Insert(r.Name)
+			if IsValidated(r) {
 				break
 			}
 		}
