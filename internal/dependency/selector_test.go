@@ -20,13 +20,13 @@ func TestSelectorsAreUnambiguous(t *testing.T) {
 		{strings.Repeat("k", 300): strings.Repeat("v", 20000)}, {strings.Repeat("k", 300): strings.Repeat("v", 20001)},
 	} {
 		s := selectorOf(labels)
-		if twin, ok := seen[s]; ok {
-			t.Errorf("%q and %q are one selector", labels, twin)
+		if earlier, ok := seen[s]; ok {
+			t.Errorf("%q and %q are one selector", labels, earlier)
 		}
 		seen[s] = labels
 		text := canonical(labels)
-		if twin, ok := formatted[text]; ok {
-			t.Errorf("%q and %q are both formatted as %s", labels, twin, text)
+		if earlier, ok := formatted[text]; ok {
+			t.Errorf("%q and %q are both formatted as %s", labels, earlier, text)
 		}
 		formatted[text] = labels
 	}

@@ -25,8 +25,8 @@ func TestDistinctValuesHashDifferently(t *testing.T) {
 	seen := map[uint64]any{}
 	for _, v := range values {
 		h := jsonhash.Of(v)
-		if twin, ok := seen[h]; ok {
-			t.Errorf("%#v and %#v hash alike", v, twin)
+		if earlier, ok := seen[h]; ok {
+			t.Errorf("%#v and %#v hash alike", v, earlier)
 		}
 		seen[h] = v
 	}

@@ -33,7 +33,7 @@ const reconciliationTimeout = 5 * time.Minute
 
 // pipelineTimeout replaces reconciliationTimeout for controllers that call functions. Crossplane
 // allows two minutes for a whole pipeline. One reconcile can take several times as long here, because
-// it repeats a step whose seeds were wrong, and repeats the pipeline to confirm a deletion.
+// it repeats a step whose seeds were wrong, and repeats the pipeline to verify a deletion.
 func (o *Options) pipelineTimeout() time.Duration {
 	return max(reconciliationTimeout, 5*o.FunctionCallTimeout)
 }

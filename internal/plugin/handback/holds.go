@@ -57,7 +57,7 @@ func (in *inspection) checkDeletions(c composite) {
 }
 
 func (in *inspection) checkHolds(ctx context.Context, c composite) {
-	// A twin below a nested XR comes before that XR, whose detachment would resume it.
+	// A sharer below a nested XR comes before that XR, whose detachment would resume it.
 	for _, r := range slices.Backward(cmp.Or(c.xr().OwnHold(), &xr.Hold{}).Resources) {
 		switch o, err := in.get(ctx, r.ObjectID); {
 		case err != nil:
@@ -78,12 +78,12 @@ func (in *inspection) checkPause(c composite, r xr.HeldResource, o object) {
 		in.prepare("Shared", c, fmt.Sprintf("It holds %s.", o),
 			"Deleting the held resource would destroy the external resource of another one. The rollback sets it to orphan, and leaves it paused.",
 			"Do not restore its policies.",
-			func(ctx context.Context) error { return o.update(ctx, retireTwin) })
+			func(ctx context.Context) error { return o.update(ctx, keepSharerPaused) })
 	}
 }
 
-// retireTwin turns the operator's pause into a user's, which no engine ends.
-func retireTwin(u *unstructured.Unstructured) {
+// keepSharerPaused turns the operator's pause into a user's, which no engine ends.
+func keepSharerPaused(u *unstructured.Unstructured) {
 	if xr.IsPausedByHold(u) {
 		orphan(u)
 		unstructured.RemoveNestedField(u.Object, "metadata", "annotations", v1.AnnotationPausedByHold)

@@ -167,16 +167,16 @@ func findUnused(all []object, owned forest, xrs map[types.UID]composite) sets.Se
 	return unused
 }
 
-// findTwins maps managed resources to another one with the same external resource. It omits a pair that is
+// findSharers maps managed resources to another one with the same external resource. It omits a pair that is
 // in use and that no rollback has touched, such as a resource and its observer.
-func findTwins(all []object, unused sets.Set[types.UID]) map[types.UID]object {
+func findSharers(all []object, unused sets.Set[types.UID]) map[types.UID]object {
 	byExternal := map[string][]object{}
 	for _, o := range all {
 		if identity := protect.ExternalIdentity(o.Unstructured); identity != "" {
 			byExternal[identity] = append(byExternal[identity], o)
 		}
 	}
-	twins := map[types.UID]object{}
+	sharers := map[types.UID]object{}
 	for _, o := range all {
 		if !unused.Has(o.GetUID()) && !o.wasDetached() && !o.isOrphanedByRollback() {
 			continue
@@ -184,12 +184,12 @@ func findTwins(all []object, unused sets.Set[types.UID]) map[types.UID]object {
 		external := protect.ExternalOf(o.Unstructured)
 		for _, other := range byExternal[external.Identity] {
 			if other.GetUID() != o.GetUID() && external.MayBe(protect.ExternalOf(other.Unstructured)) {
-				twins[o.GetUID()] = other
-				twins[other.GetUID()] = o
+				sharers[o.GetUID()] = other
+				sharers[other.GetUID()] = o
 			}
 		}
 	}
-	return twins
+	return sharers
 }
 
 // reportResources gives each object at most one instruction. The one for a shared external resource takes
@@ -199,7 +199,7 @@ func (in *inspection) reportResources(all []object, owned forest, unused sets.Se
 		shared = "Two managed resources have the same external resource."
 		guide  = ` See "After a rollback" in docs/migrate/rollback-checks.md.`
 	)
-	twins := findTwins(all, unused)
+	sharers := findSharers(all, unused)
 	for _, o := range all {
 		tree := []object{o}
 		if unused.Has(o.GetUID()) {
@@ -207,14 +207,14 @@ func (in *inspection) reportResources(all []object, owned forest, unused sets.Se
 		}
 		var sharing []string
 		for _, member := range tree {
-			if twin, ok := twins[member.GetUID()]; ok {
-				sharing = append(sharing, twin.String())
+			if sharer, ok := sharers[member.GetUID()]; ok {
+				sharing = append(sharing, sharer.String())
 			}
 		}
 		detail := "It shares an external resource with " + event.JoinNames(sharing, maxNamed) + "."
 		switch {
 		case len(sharing) > 0 && unused.Has(o.GetUID()):
-			in.leave("Shared", o, detail, shared, howToRemoveTwin(tree, unused))
+			in.leave("Shared", o, detail, shared, howToRemoveSharer(tree, unused))
 		case len(sharing) > 0:
 			in.leave("Shared", o, detail, shared, "Keep it, because it is in use. Deleting either one DESTROYS the external resource, unless that one is set to orphan.")
 		case o.isDetached() && slices.ContainsFunc(tree, object.destroys):
@@ -228,8 +228,8 @@ func (in *inspection) reportResources(all []object, owned forest, unused sets.Se
 	}
 }
 
-// howToRemoveTwin returns the next step for the top of an unused tree.
-func howToRemoveTwin(tree []object, unused sets.Set[types.UID]) string {
+// howToRemoveSharer returns the next step for the top of an unused tree.
+func howToRemoveSharer(tree []object, unused sets.Set[types.UID]) string {
 	const again = ", and run kubectl crosswatch check again."
 	owner := metav1.GetControllerOf(tree[0])
 	isNested := owner != nil && unused.Has(owner.UID)

@@ -123,7 +123,7 @@ func (r *Rules) losesData(parent parentXR, obj *unstructured.Unstructured) bool 
 	return class == Protected || class != Exempt && parent.hold.Resource(obj.GetUID()).Reason == xr.HoldProtected
 }
 
-// OrphansWithXR is like Orphans for the deletion of an MR's XR, which first orphans the twins that a hold
+// OrphansWithXR is like Orphans for the deletion of an MR's XR, which first orphans the sharers that a hold
 // has paused.
 func OrphansWithXR(obj *unstructured.Unstructured) bool {
 	_, canOrphan := OrphanSpec(obj)

@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	database    = "kind: Database, spec: {forProvider: {}, managementPolicies: ['*']}"
-	orphaning   = "kind: Database, spec: {forProvider: {}, managementPolicies: [Observe, Create]}"
-	observing   = "kind: Database, spec: {forProvider: {}, managementPolicies: [Observe]}"
-	role        = "kind: Role, spec: {forProvider: {}, managementPolicies: ['*']}"
-	withData    = "kind: App, spec: {crossplane: {resourceRefs: [{name: a}]}}, status: {crosswatch: {protectedData: {count: 4, resources: [A/a, A/b, A/c]}}}"
-	ofRoot      = "ownerReferences: [{uid: root, controller: true}]"
-	confirmed   = "annotations: {crosswatch.io/allow-deletion: 'true'}"
-	pausedTwin  = "annotations: {crosswatch.io/paused-by-hold: 'true'}"
-	terminating = "deletionTimestamp: '2026-01-01T00:00:00Z'"
+	database     = "kind: Database, spec: {forProvider: {}, managementPolicies: ['*']}"
+	orphaning    = "kind: Database, spec: {forProvider: {}, managementPolicies: [Observe, Create]}"
+	observing    = "kind: Database, spec: {forProvider: {}, managementPolicies: [Observe]}"
+	role         = "kind: Role, spec: {forProvider: {}, managementPolicies: ['*']}"
+	withData     = "kind: App, spec: {crossplane: {resourceRefs: [{name: a}]}}, status: {crosswatch: {protectedData: {count: 4, resources: [A/a, A/b, A/c]}}}"
+	ofRoot       = "ownerReferences: [{uid: root, controller: true}]"
+	confirmed    = "annotations: {crosswatch.io/allow-deletion: 'true'}"
+	pausedSharer = "annotations: {crosswatch.io/paused-by-hold: 'true'}"
+	terminating  = "deletionTimestamp: '2026-01-01T00:00:00Z'"
 )
 
 // stored returns an object whose name is also its UID.
@@ -56,7 +56,7 @@ func TestDataOfCountsWhatTheDeletionOfAnXRDestroys(t *testing.T) {
 		stored(t, "replaced", role, ofRoot),
 		stored(t, "nested", withData, ofRoot),
 		stored(t, "orphaning", orphaning, ofRoot),
-		stored(t, "twin", database, ofRoot, pausedTwin),
+		stored(t, "twin", database, ofRoot, pausedSharer),
 
 		stored(t, "db", database, ofRoot),
 		stored(t, "role", role, ofRoot),
@@ -99,7 +99,7 @@ func TestDenial(t *testing.T) {
 		"OrphaningDatabase":        {object: stored(t, "x", orphaning), parent: root},
 		"Role":                     {object: stored(t, "x", role), parent: root},
 		"SharedRole":               {object: stored(t, "x", role), parent: holding(t, "uid: x, sharedWith: Role/y"), want: shared},
-		"RoleThatAnAncestorPaused": {object: stored(t, "x", role, pausedTwin), parent: root, want: shared},
+		"RoleThatAnAncestorPaused": {object: stored(t, "x", role, pausedSharer), parent: root, want: shared},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := NewRules(nil).Denial(tc.object, tc.parent, tc.policy); (got == "") != (tc.want == "") || !strings.Contains(got, tc.want) {

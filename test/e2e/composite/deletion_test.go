@@ -158,7 +158,7 @@ func TestGracePeriod(t *testing.T) {
 	env.expectDeletions(5)
 }
 
-func TestCachedResponseDoesNotConfirmDeletion(t *testing.T) {
+func TestCachedResponseDoesNotVerifyDeletion(t *testing.T) {
 	var faulty atomic.Bool
 	clock, option := withManualGrace()
 	env := newDeletionEnv(t, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {

@@ -16,8 +16,8 @@ import (
 // The operations in this file act on a database: a level's Bucket with its Logins. They need not check
 // data or passwords, because each wait of the model does.
 
-// isPlain reports whether the level desires its Bucket and a reader, and has no twin or held object of
-// its database. A twin would keep a removed login, and turn a prune into an orphaning.
+// isPlain reports whether the level desires its Bucket and a reader, and has no sharer or held object of
+// its database. A sharer would keep a removed login, and turn a prune into an orphaning.
 func (m *model) isPlain(l *level) bool {
 	return len(m.readers(l)) > 0 && !slices.ContainsFunc(m.database(l), func(s *slot) bool {
 		count := len(m.objectsOf(s))

@@ -56,8 +56,8 @@ func (m *model) tree(top *unstructured.Unstructured) []*unstructured.Unstructure
 	return all
 }
 
-// isTwin reports whether a hold has paused the object. Deleting its XR orphans it.
-func (m *model) isTwin(o *unstructured.Unstructured) bool {
+// isSharer reports whether a hold has paused the object. Deleting its XR orphans it.
+func (m *model) isSharer(o *unstructured.Unstructured) bool {
 	s := m.slotOf(o)
 	return s != nil && s.isManaged() && xr.New(o, true).Paused()
 }
@@ -66,7 +66,7 @@ func (m *model) isTwin(o *unstructured.Unstructured) bool {
 func (m *model) hasProtectedData(top *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(m.tree(top), func(o *unstructured.Unstructured) bool {
 		s := m.slotOf(o)
-		return s != nil && s.isProtected() && !m.isTwin(o) && s.policies != observing && (o != top || !s.isKept())
+		return s != nil && s.isProtected() && !m.isSharer(o) && s.policies != observing && (o != top || !s.isKept())
 	})
 }
 
@@ -86,7 +86,7 @@ func (m *model) propagation() client.DeleteOption {
 func (m *model) dangerousTargets() []client.Object {
 	targets := []client.Object{m.NamespaceObject(), m.crd("stacks"), m.crd("xstacks")}
 	for _, o := range m.seen.objects {
-		if m.hasProtectedData(o) || m.isTwin(o) && m.slotOf(o).isProtected() {
+		if m.hasProtectedData(o) || m.isSharer(o) && m.slotOf(o).isProtected() {
 			targets = append(targets, o)
 		}
 	}
@@ -136,7 +136,7 @@ func (m *model) confirmIfProtected(o *unstructured.Unstructured) {
 
 // deleteComposed deletes a Bucket, a Cache, the nested XR or the nested claim, which its XR then recreates.
 func (m *model) deleteComposed() {
-	// A twin is paused, so its deletion would not finish.
+	// A sharer is paused, so its deletion would not finish.
 	choices := m.slotsWith(func(s *slot) bool {
 		objects := m.objectsOf(s)
 		return s.isDesired() && !s.isLogin() && len(objects) == 1 && !slices.ContainsFunc(m.tree(objects[0]), func(o *unstructured.Unstructured) bool {

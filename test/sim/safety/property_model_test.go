@@ -354,7 +354,7 @@ func (m *model) mismatch(s snapshot) string {
 		r, isHeld := held[o.GetUID()]
 		delete(held, o.GetUID())
 		in, synced := m.slotOf(o), framework.FindCondition(o, commonv1.TypeSynced)
-		isTwin := isHeld && in != nil && in.isManaged() && in.isDesired()
+		isSharer := isHeld && in != nil && in.isManaged() && in.isDesired()
 		for problem, applies := range map[string]bool{
 			"is terminating":                      o.GetDeletionTimestamp() != nil,
 			"is neither desired nor held":         !isHeld && !desired.Has(o.GetUID()),
@@ -363,8 +363,8 @@ func (m *model) mismatch(s snapshot) string {
 			"has not run the current Composition": !m.isCurrent(o),
 			"is protected despite its exemption":  r.Reason == xr.HoldProtected && in.exempt,
 			"has other policies":                  !isHeld && in != nil && in.isManaged() && protect.Orphans(o) != in.isKept(),
-			"is a twin that is not paused":        isTwin && synced["reason"] != commonv1.ReasonReconcilePaused,
-			"would destroy protected data in use": isTwin && in.isProtected() && r.Effect != xr.EffectOrphans,
+			"is a sharer that is not paused":      isSharer && synced["reason"] != commonv1.ReasonReconcilePaused,
+			"would destroy protected data in use": isSharer && in.isProtected() && r.Effect != xr.EffectOrphans,
 		} {
 			if applies {
 				return fmt.Sprintf("%s %s", xr.IDOf(o), problem)
@@ -423,7 +423,7 @@ func (m *model) verify() {
 }
 
 func (m *model) fill(s *slot) {
-	if !m.exists(s) { // The prune of a twin has destroyed it, and the provider does not poll.
+	if !m.exists(s) { // The prune of a sharer has destroyed it, and the provider does not poll.
 		m.provider.Reconcile(m.objectsOf(s)...)
 	}
 	if account := m.provider.AccountOf(s.account()); s.isLogin() {

@@ -139,7 +139,7 @@ func (m *model) editSchema() {
 	m.expectObjectsOf(before)
 }
 
-// exempt skips the owner's Bucket. The owner would be deleted while a twin keeps that Bucket held.
+// exempt skips the owner's Bucket. The owner would be deleted while a sharer keeps that Bucket held.
 func (m *model) exempt() {
 	choices := m.slotsWith(func(s *slot) bool {
 		return s.isProtected() && !slices.ContainsFunc(m.database(s.level), (*slot).isOwner)

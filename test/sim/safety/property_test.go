@@ -67,7 +67,7 @@ var operations = []operation{
 	{"restart", 2, nil, (*model).restart},
 }
 
-// openings are operations that need a Bucket without twins, and check their own outcome. Consecutive
+// openings are operations that need a Bucket without sharers, and check their own outcome. Consecutive
 // seeds start with consecutive entries, so the default seeds run them all. They also occur at random.
 var openings = [defaultSeeds]operation{
 	{"omit a database, and revert", 1, (*model).hasProtectedDatabase, (*model).omitAndRevert},

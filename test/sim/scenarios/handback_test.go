@@ -359,7 +359,7 @@ func TestDeletingADetachedLeftoverKeepsTheLiveDatabase(t *testing.T) {
 	})
 }
 
-func TestHandbackKeepsTwinsFromDestroyingSharedData(t *testing.T) {
+func TestHandbackKeepsSharersFromDestroyingSharedData(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := newHandbackEnv(t, "TwinStack", v1.ScopeNamespaced)
 		named := func(name string) map[string]any {
@@ -373,12 +373,12 @@ func TestHandbackKeepsTwinsFromDestroyingSharedData(t *testing.T) {
 
 		env.MergePatch(env.Object(env.Kind, "old"), `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
 		env.WaitPaused(env.Object(env.Kind, "old"))
-		for _, twin := range []*unstructured.Unstructured{env.Managed("old"), env.Managed("old-inner")} {
-			if !xr.New(twin, false).Paused() || xr.IsPausedByHold(twin) {
-				t.Errorf("got annotations %v, want a pause that the operator does not end", twin.GetAnnotations())
+		for _, sharer := range []*unstructured.Unstructured{env.Managed("old"), env.Managed("old-inner")} {
+			if !xr.New(sharer, false).Paused() || xr.IsPausedByHold(sharer) {
+				t.Errorf("got annotations %v, want a pause that the operator does not end", sharer.GetAnnotations())
 			}
-			env.Must(env.Client.Delete(t.Context(), twin))
-			env.MergePatch(twin, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+			env.Must(env.Client.Delete(t.Context(), sharer))
+			env.MergePatch(sharer, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
 		}
 		env.ExpectData("db", "inner")
 		env.MergePatch(env.Object(env.Kind, "old"), `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)

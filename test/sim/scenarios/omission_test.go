@@ -91,7 +91,7 @@ func TestRenamedResourceIsHeldAsSharedAndPaused(t *testing.T) {
 					env.WaitCondition(x, commonv1.TypeDeletionsHeld, "True", commonv1.ReasonResourcesShared)
 					env.WaitPaused(env.Managed(from))
 					env.WaitCondition(env.Managed(to), "Synced", "True", "ReconcileSuccess")
-					// The order of a poll is fixed, so an active twin would win in one of the two directions.
+					// The order of a poll is fixed, so an active sharer would win in one of the two directions.
 					env.Provider.Poll()
 					if got := env.Provider.Settings("db")["tier"]; got != to {
 						t.Errorf("the bucket has tier %q, want %q", got, to)
@@ -135,7 +135,7 @@ func TestPlainPruneDestroysAnUnprotectedSharedResource(t *testing.T) {
 	})
 }
 
-func TestDeletingAnXRRemovesItsPausedTwins(t *testing.T) {
+func TestDeletingAnXRRemovesItsPausedSharers(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "0s")
 		named := func(name string) map[string]any {
@@ -162,7 +162,7 @@ func TestDeletingAnXRRemovesItsPausedTwins(t *testing.T) {
 	})
 }
 
-func TestTwinsThatAreBothOmittedCanBeOrphaned(t *testing.T) {
+func TestSharersThatAreBothOmittedCanBeOrphaned(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "0s")
 		x := env.Start(map[string]any{"old": env.Database("db")}, "db")

@@ -114,7 +114,7 @@ func TestRolloutHaltsOnAChangedExternalNameAndWaitsForADestructiveUpdate(t *test
 func TestUpdateThatStopsOrphaningWaitsForTheGracePeriod(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "1h")
-		env.ProtectNamespace(env.Namespace + "-unused") // The confirmation compares the policies.
+		env.ProtectNamespace(env.Namespace + "-unused") // The verification compares the policies.
 		const orphans = "{managementPolicies: [Observe, Create, Update], forProvider: {size: small}}"
 		x := env.Start(map[string]any{"set": env.ManagedWith("set", orphans), "removed": env.ManagedWith("removed", orphans)}, "set", "removed")
 		buckets := []*unstructured.Unstructured{env.Managed("set"), env.Managed("removed")}
