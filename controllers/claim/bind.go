@@ -179,7 +179,7 @@ func (s *scope) applyComposite(ctx context.Context, informer *store.Informer, re
 	desired := desiredComposite(s.xrd, s.claim, live, ref)
 	var err error
 	if live == nil {
-		err = s.confirmClaim(ctx)
+		err = s.verifyClaim(ctx)
 	} else {
 		desired.SetUID(live.GetUID())
 		live, err = s.resetFieldManagers(ctx, live)

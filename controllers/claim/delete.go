@@ -73,7 +73,7 @@ func (s *scope) deleteComposite(ctx context.Context, composite *unstructured.Uns
 	if composite.GetDeletionTimestamp() != nil {
 		return nil
 	}
-	if err := s.confirmClaim(ctx); err != nil {
+	if err := s.verifyClaim(ctx); err != nil {
 		return err
 	}
 	err := s.composites().Delete(ctx, composite.GetName(), metav1.DeleteOptions{

@@ -67,7 +67,7 @@ func (s *scope) depend(ctx context.Context, ref dependency.Reference) (*store.In
 	return s.handle.Depend(ctx, ref)
 }
 
-// read returns an object from the informer, or nil if the API server confirms that it is absent.
+// read returns an object from the informer, or nil if the API server reports that it is absent.
 func (s *scope) read(ctx context.Context, informer *store.Informer, ref dependency.Reference) (*unstructured.Unstructured, error) {
 	obj, err := informer.Read(ctx, ref.Namespace, ref.Name)
 	// An XR that exceeds the limits can be corrected only through its claim.
@@ -89,10 +89,10 @@ func getLive(ctx context.Context, objects dynamic.ResourceInterface, name string
 	return obj, apierror.Stable(err)
 }
 
-// confirmClaim returns errOutdated unless the claim is current. An XR must not be created or
+// verifyClaim returns errOutdated unless the claim is current. An XR must not be created or
 // deleted because of a stale cache.
-func (s *scope) confirmClaim(ctx context.Context) error {
-	if s.confirmed {
+func (s *scope) verifyClaim(ctx context.Context) error {
+	if s.verified {
 		return nil
 	}
 	live, err := getLive(ctx, s.claims, s.claim.GetName())
@@ -118,7 +118,7 @@ func (s *scope) replacePlaceholder(ctx context.Context) error {
 	if live == nil || live.GetResourceVersion() != s.claim.GetResourceVersion() {
 		return errOutdated
 	}
-	s.claim, s.confirmed = live, true
+	s.claim, s.verified = live, true
 	return nil
 }
 
@@ -164,7 +164,7 @@ func (s *scope) updateClaim(ctx context.Context, desired *unstructured.Unstructu
 	if err != nil {
 		return fmt.Errorf("cannot update the claim: %w", writeError(err))
 	}
-	s.claim, s.confirmed = stored, true
+	s.claim, s.verified = stored, true
 	s.handle.Wrote(stored)
 	ref := dependency.Reference{GVK: stored.GroupVersionKind(), Namespace: stored.GetNamespace(), Name: stored.GetName()}
 	s.writes = append(s.writes, dependency.Write{Reference: ref})

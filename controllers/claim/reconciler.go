@@ -95,8 +95,8 @@ type scope struct {
 	resource schema.GroupVersionResource
 	claims   dynamic.ResourceInterface
 
-	// confirmed is true if claim came from the API server during this reconcile.
-	confirmed bool
+	// verified is true if claim came from the API server during this reconcile.
+	verified bool
 	// unreadable is set if the claim exceeds the limits for decoding it.
 	unreadable error
 

@@ -131,7 +131,7 @@ func (s secretCopier) writeSecret(ctx context.Context, ref dependency.Reference,
 
 	switch controller := metav1.GetControllerOfNoCopy(existing); {
 	case controller == nil && existing.Object["type"] == xr.SecretTypeConnection:
-		err := adopt.ConfirmOwnerFunc(s.claim, func() (metav1.Object, error) { return s.claims.Get(ctx, s.claim.GetName(), metav1.GetOptions{}) })
+		err := adopt.VerifyOwnerFunc(s.claim, func() (metav1.Object, error) { return s.claims.Get(ctx, s.claim.GetName(), metav1.GetOptions{}) })
 		if err != nil {
 			return false, writeError(err)
 		}

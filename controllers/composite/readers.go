@@ -71,7 +71,7 @@ var _ pipeline.SharedReader = referenceReader{}
 // alone. Get and List handle those that need the API server or are forbidden.
 func (r referenceReader) ReadShared() (*pipeline.Resources, error) {
 	entries, covered := r.coveredEntries()
-	if !covered || !r.handle.barrier.confirms(r.reference, entries) {
+	if !covered || !r.handle.barrier.verifies(r.reference, entries) {
 		return nil, nil
 	}
 	return r.handle.selections.Encode(r.reference, entries)

@@ -36,8 +36,8 @@ const abandonedWriteDelay = 5 * time.Second
 // use: the controller has one worker, and a reconcile reads sequentially.
 type writeBarrier struct {
 	client dynamic.Interface
-	// confirmed holds the versionHash of the last consistent read, by the text of its reference.
-	confirmed map[readScope]map[string]uint64
+	// verified holds the versionHash of the last consistent read, by the text of its reference.
+	verified map[readScope]map[string]uint64
 	// notBefore is when all abandoned writes are assumed to have ended.
 	notBefore time.Time
 	// cacheStale is true if the current reconcile found a cache that differs from the API server.
@@ -59,7 +59,7 @@ func readScopeOf(ref dependency.Reference) readScope {
 }
 
 func newWriteBarrier(config Config) *writeBarrier {
-	b := &writeBarrier{client: config.Dynamic, confirmed: map[readScope]map[string]uint64{}}
+	b := &writeBarrier{client: config.Dynamic, verified: map[readScope]map[string]uint64{}}
 	if config.HasPredecessor {
 		b.notBefore = time.Now().Add(abandonedWriteDelay)
 	}
@@ -80,13 +80,13 @@ func (b *writeBarrier) wait(ctx context.Context) bool {
 	}
 }
 
-// confirms reports whether the cached entries that match ref include all earlier writes. It may
+// verifies reports whether the cached entries that match ref include all earlier writes. It may
 // reorder the entries.
-func (b *writeBarrier) confirms(ref dependency.Reference, cached []*store.Entry) bool {
+func (b *writeBarrier) verifies(ref dependency.Reference, cached []*store.Entry) bool {
 	if b == nil {
 		return true
 	}
-	hash, ok := b.confirmed[readScopeOf(ref)][ref.String()]
+	hash, ok := b.verified[readScopeOf(ref)][ref.String()]
 	return ok && hash == versionHash(store.SortEntries(cached))
 }
 
@@ -97,18 +97,18 @@ func (b *writeBarrier) read(ctx context.Context, kind store.Kind, ref dependency
 	}
 	ref.GVK = kind.GVK
 	key, text, cachedHash := readScopeOf(ref), ref.String(), versionHash(cached)
-	if hash, ok := b.confirmed[key][text]; ok && hash == cachedHash {
+	if hash, ok := b.verified[key][text]; ok && hash == cachedHash {
 		return cached, nil
 	}
 	live, err := store.ReadConsistent(ctx, b.client.Resource(kind.Resource), ref.Namespace, ref.Name, ref.Labels)
 	if err != nil {
 		return nil, err
 	}
-	if b.confirmed[key] == nil {
-		b.confirmed[key] = map[string]uint64{}
+	if b.verified[key] == nil {
+		b.verified[key] = map[string]uint64{}
 	}
 	liveHash := versionHash(live)
-	b.confirmed[key][text] = liveHash
+	b.verified[key][text] = liveHash
 	b.cacheStale = b.cacheStale || liveHash != cachedHash
 	return live, nil
 }
@@ -128,8 +128,8 @@ func (b *writeBarrier) finish(results *model.Results, o report.Outcome, writes [
 		b.reset() // The list of writes may be incomplete.
 	}
 	for _, write := range writes {
-		delete(b.confirmed, readScopeOf(write.Reference))
-		delete(b.confirmed, readScope{kind: write.GVK.GroupKind()})
+		delete(b.verified, readScopeOf(write.Reference))
+		delete(b.verified, readScope{kind: write.GVK.GroupKind()})
 	}
 	cacheStale, b.cacheStale = b.cacheStale, false
 	return cacheStale
@@ -138,7 +138,7 @@ func (b *writeBarrier) finish(results *model.Results, o report.Outcome, writes [
 // reset invalidates all reads. They are not recorded by XR, so this also frees those of a deleted one.
 func (b *writeBarrier) reset() {
 	if b != nil {
-		clear(b.confirmed)
+		clear(b.verified)
 	}
 }
 

@@ -37,14 +37,14 @@ func TestReleaseFreesSharedStores(t *testing.T) {
 }
 
 // An XR whose finalizer was removed by hand disappears without a reconcile of its deletion.
-func TestMissingXRFreesConfirmedReads(t *testing.T) {
+func TestMissingXRFreesVerifiedReads(t *testing.T) {
 	f := newFixture(t)
-	f.reconciler.barrier = &writeBarrier{confirmed: map[readScope]map[string]uint64{{name: "required"}: {}}}
+	f.reconciler.barrier = &writeBarrier{verified: map[readScope]map[string]uint64{{name: "required"}: {}}}
 	missing := reconcile.Request{NamespacedName: types.NamespacedName{Namespace: key.Namespace, Name: "missing"}}
 	if _, err := f.reconciler.Reconcile(t.Context(), missing); err != nil {
 		t.Fatal(err)
 	}
-	if reads := f.reconciler.barrier.confirmed; len(reads) != 0 {
+	if reads := f.reconciler.barrier.verified; len(reads) != 0 {
 		t.Errorf("the write barrier keeps %v", reads)
 	}
 }

@@ -139,7 +139,7 @@ func (s *collectorState) schedule(excess []v1.CompositionRevision, grace time.Du
 	return due, wait
 }
 
-// collect deletes those of the due revisions that the API server confirms to be in excess. Their
+// collect deletes those of the due revisions that the API server reports to be in excess. Their
 // events enqueue the Composition for the next batch.
 func (c *collector) collect(ctx context.Context, name string, due []types.UID) error {
 	h, err := c.live().history(ctx, name)

@@ -56,7 +56,7 @@ func (r *reconciler) syncRevisions(ctx context.Context, c *v1.Composition, hash 
 		return err
 	}
 	if slices.ContainsFunc(revisions, isOrphan) {
-		if err := adopt.ConfirmOwner(ctx, r.live, c); errors.Is(err, adopt.ErrOwnerDeleted) {
+		if err := adopt.VerifyOwner(ctx, r.live, c); errors.Is(err, adopt.ErrOwnerDeleted) {
 			return nil
 		} else if err != nil {
 			return fmt.Errorf("cannot adopt a revision of Composition %q: %w", c.Name, err)

@@ -24,7 +24,7 @@ func (r *reconciler) adoptOrReject(ctx context.Context, k *kind) error {
 		k.setFalse(ReasonNotControlled, validation.MessageCRDNotControlled(k.Kind, k.crd))
 		return nil
 	}
-	err := adopt.ConfirmOwner(ctx, r.live, k.XRD)
+	err := adopt.VerifyOwner(ctx, r.live, k.XRD)
 	if err == nil {
 		err = adopt.Applied(ctx, r.client, k.crd, r.controllerRef(k.XRD), string(fieldOwner))
 	}

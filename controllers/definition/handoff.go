@@ -76,8 +76,8 @@ type handoff struct {
 	clock   clock.PassiveClock
 	metrics *Metrics
 
-	// confirmed maps the name of an XRD to its UID once the API server has confirmed ownership.
-	confirmed sync.Map
+	// verified maps the name of an XRD to its UID once the API server has shown ownership.
+	verified sync.Map
 	// waiting maps the name of an XRD to the leaseObservation of its holder.
 	waiting sync.Map
 }
@@ -94,7 +94,7 @@ func (h *handoff) sync(ctx context.Context, xrd *v1.CompositeResourceDefinition)
 	switch h.Name {
 	case shard.Holder(xrd):
 		if h.Name.Owns(xrd) {
-			return h.confirm(ctx, xrd)
+			return h.verify(ctx, xrd)
 		}
 		err = h.release(ctx, xrd)
 	case shard.Assigned(xrd):
@@ -107,22 +107,22 @@ func (h *handoff) sync(ctx context.Context, xrd *v1.CompositeResourceDefinition)
 	return false, result, err
 }
 
-// confirm reads the XRD once from the API server, because the cache may predate a takeover. No
+// verify reads the XRD once from the API server, because the cache may predate a takeover. No
 // later takeover is possible while this process holds the shard's Lease.
-func (h *handoff) confirm(ctx context.Context, xrd *v1.CompositeResourceDefinition) (bool, reconcile.Result, error) {
-	if uid, _ := h.confirmed.Load(xrd.Name); uid == xrd.UID {
+func (h *handoff) verify(ctx context.Context, xrd *v1.CompositeResourceDefinition) (bool, reconcile.Result, error) {
+	if uid, _ := h.verified.Load(xrd.Name); uid == xrd.UID {
 		return true, reconcile.Result{}, nil
 	}
 	live := &v1.CompositeResourceDefinition{}
 	err := h.live.Get(ctx, client.ObjectKeyFromObject(xrd), live)
 	if client.IgnoreNotFound(err) != nil {
-		return false, reconcile.Result{}, fmt.Errorf("cannot confirm the shard of XRD %q: %w", xrd.Name, err)
+		return false, reconcile.Result{}, fmt.Errorf("cannot verify the shard of XRD %q: %w", xrd.Name, err)
 	}
 	if live.Name == "" || live.UID != xrd.UID || !h.Name.Owns(live) {
 		return false, reconcile.Result{RequeueAfter: leaseRecheck}, nil
 	}
 	h.waiting.Delete(xrd.Name)
-	h.confirmed.Store(xrd.Name, xrd.UID)
+	h.verified.Store(xrd.Name, xrd.UID)
 	return true, reconcile.Result{}, nil
 }
 
@@ -186,7 +186,7 @@ func (h *handoff) record(ctx context.Context, xrd *v1.CompositeResourceDefinitio
 
 // removeControllers drops the controllers and trackers of an XRD that this shard no longer holds.
 func (h *handoff) removeControllers(xrd string) {
-	if _, ran := h.confirmed.LoadAndDelete(xrd); ran {
+	if _, ran := h.verified.LoadAndDelete(xrd); ran {
 		h.engine.Remove(engine.ClaimID(xrd))
 		h.engine.Remove(engine.CompositeID(xrd))
 	}
@@ -194,6 +194,6 @@ func (h *handoff) removeControllers(xrd string) {
 
 // forget drops the state of a deleted XRD.
 func (h *handoff) forget(xrd string) {
-	h.confirmed.Delete(xrd)
+	h.verified.Delete(xrd)
 	h.waiting.Delete(xrd)
 }

@@ -119,8 +119,8 @@ func (r *definitionReconciler) getCRD(ctx context.Context, name string, synced *
 // new controller reference, so Crossplane could not replace it in the first upgrade after a rollback.
 func (r *definitionReconciler) writeCRD(ctx context.Context, cached *extv1alpha1.ManagedResourceDefinition, live *extv1.CustomResourceDefinition) (*extv1.CustomResourceDefinition, error) {
 	mrd := &extv1alpha1.ManagedResourceDefinition{}
-	// This read follows that of the CRD, so it also confirms that the MRD may adopt the CRD.
-	err := adopt.ConfirmOwnerFunc(cached, func() (metav1.Object, error) { return mrd, r.live.Get(ctx, client.ObjectKeyFromObject(cached), mrd) })
+	// This read follows that of the CRD, so it also verifies that the MRD may adopt the CRD.
+	err := adopt.VerifyOwnerFunc(cached, func() (metav1.Object, error) { return mrd, r.live.Get(ctx, client.ObjectKeyFromObject(cached), mrd) })
 	if err != nil {
 		return nil, fmt.Errorf("cannot write the CRD: %w", err)
 	}

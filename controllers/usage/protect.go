@@ -39,7 +39,7 @@ func (s *scope) protect(ctx context.Context) error {
 	if err := s.validate(ctx); err != nil {
 		return err
 	}
-	if err := s.confirmLabel(ctx); err != nil {
+	if err := s.verifyLabel(ctx); err != nil {
 		return fmt.Errorf("cannot protect the object in spec.of: %w", err)
 	}
 	return s.setReady(ctx, commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable),
@@ -108,9 +108,9 @@ func (s *scope) addLabel(ctx context.Context, used *watched) error {
 	return nil
 }
 
-// confirmLabel keeps a Usage from becoming Ready because of a cached label that the object's
+// verifyLabel keeps a Usage from becoming Ready because of a cached label that the object's
 // previous Usage has removed, or is about to remove.
-func (s *scope) confirmLabel(ctx context.Context) error {
+func (s *scope) verifyLabel(ctx context.Context) error {
 	if ready := s.usage.Status.GetCondition(commonv1.TypeReady); ready.Status == corev1.ConditionTrue && ready.ObservedGeneration == s.usage.Generation {
 		return nil
 	}

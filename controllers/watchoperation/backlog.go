@@ -26,9 +26,9 @@ type change struct {
 	key types.NamespacedName
 	// deleted is true if the latest event was a deletion.
 	deleted bool
-	// confirmed is true if an event showed a relevant difference. Otherwise the object has to be
+	// verified is true if an event showed a relevant difference. Otherwise the object has to be
 	// compared with the version that was last handled.
-	confirmed bool
+	verified bool
 }
 
 // A version identifies the state of an object for which an Operation was created.
@@ -60,7 +60,7 @@ func (b *backlog) push(c change) {
 	if !queued {
 		b.order = append(b.order, c.key)
 	}
-	c.confirmed = c.confirmed || earlier.confirmed
+	c.verified = c.verified || earlier.verified
 	b.pending[c.key] = c
 }
 
@@ -85,7 +85,7 @@ func (b *backlog) requeue(c change, front bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if later, queued := b.pending[c.key]; queued {
-		c.deleted, c.confirmed = later.deleted, c.confirmed || later.confirmed
+		c.deleted, c.verified = later.deleted, c.verified || later.verified
 		b.order = slices.DeleteFunc(b.order, func(key types.NamespacedName) bool { return key == c.key })
 	}
 	at := len(b.order)
@@ -109,7 +109,7 @@ func (b *backlog) resync(informer *store.Informer, selection dependency.Referenc
 		case reselected:
 			delete(b.handled, key)
 		default:
-			b.requeue(change{key: key, deleted: obj == nil, confirmed: true}, false)
+			b.requeue(change{key: key, deleted: obj == nil, verified: true}, false)
 		}
 	}
 	for _, obj := range informer.Entries(selection.Namespace, selection.Labels) {
@@ -164,7 +164,7 @@ func (all *backlogs) onChange(owners []types.NamespacedName, policy *store.Polic
 		key:     client.ObjectKeyFromObject(obj),
 		deleted: current == nil,
 		// A metadata-only informer cannot tell an edit from an apply that only added a field manager.
-		confirmed: policy.Mode != store.OnDemand || old == nil || current == nil || !maps.Equal(old.GetLabels(), current.GetLabels()),
+		verified: policy.Mode != store.OnDemand || old == nil || current == nil || !maps.Equal(old.GetLabels(), current.GetLabels()),
 	}
 	all.mu.Lock()
 	defer all.mu.Unlock()

@@ -42,7 +42,7 @@ func (s *scope) handleChange(ctx context.Context, c change) error {
 	}
 	selected := matches(s.selection, obj)
 	last := s.backlog.handled[c.key]
-	if last.resourceVersion != obj.GetResourceVersion() && (c.confirmed || selected && last.hash != versionOf(obj, last.filter).hash) {
+	if last.resourceVersion != obj.GetResourceVersion() && (c.verified || selected && last.hash != versionOf(obj, last.filter).hash) {
 		if err := s.create(ctx, obj); err != nil {
 			return err
 		}

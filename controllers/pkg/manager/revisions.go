@@ -75,7 +75,7 @@ func belongsTo(revision pkgv1.Revision, pkg pkgv1.Package) bool {
 
 func (r *reconciler) adopt(ctx context.Context, pkg pkgv1.Package, revision pkgv1.Revision) error {
 	if !metav1.IsControlledBy(revision, pkg) {
-		if err := adopt.ConfirmOwner(ctx, r.Live, pkg); err != nil {
+		if err := adopt.VerifyOwner(ctx, r.Live, pkg); err != nil {
 			return err
 		}
 	}

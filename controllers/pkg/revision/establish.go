@@ -186,7 +186,7 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 	if exists {
 		t.ref.UID = ptr.To(live.GetUID())
 	}
-	if err := e.confirmAdoption(ctx, live); err != nil {
+	if err := e.verifyAdoption(ctx, live); err != nil {
 		return err
 	}
 	if !pkgreconcile.IsActive(e.revision) {

@@ -51,12 +51,12 @@ func owners(object metav1.Object, revision pkgv1.Revision) []metav1.OwnerReferen
 	return refs
 }
 
-// confirmAdoption calls confirmCurrent if an existing object would gain an owner reference.
-func (e *establisher) confirmAdoption(ctx context.Context, object metav1.Object) error {
+// verifyAdoption calls verifyCurrent if an existing object would gain an owner reference.
+func (e *establisher) verifyAdoption(ctx context.Context, object metav1.Object) error {
 	if object.GetUID() == "" || len(owners(object, e.revision)) == len(object.GetOwnerReferences()) {
 		return nil
 	}
-	return e.confirmCurrent(ctx)
+	return e.verifyCurrent(ctx)
 }
 
 // checkControl returns an error unless the revision controls the object or may take control of it.
@@ -112,7 +112,7 @@ func (e *establisher) takeControl(ctx context.Context) error {
 		if len(batch) == 0 {
 			continue
 		}
-		if err := e.confirmCurrent(ctx); err != nil {
+		if err := e.verifyCurrent(ctx); err != nil {
 			return err
 		}
 		firstErr = cmp.Or(firstErr, e.setOwners(ctx, batch))
@@ -136,11 +136,11 @@ func (e *establisher) isOwnedByPackage(object metav1.Object) bool {
 	return isOwnedBy(object, metav1.GetControllerOfNoCopy(e.revision).UID)
 }
 
-// confirmCurrent is like adopt.ConfirmOwner, and also returns a stale error if the revision's spec
+// verifyCurrent is like adopt.VerifyOwner, and also returns a stale error if the revision's spec
 // has changed, as in a revert, or if it has lost its package.
-func (e *establisher) confirmCurrent(ctx context.Context) error {
+func (e *establisher) verifyCurrent(ctx context.Context) error {
 	live := e.revision.PackageKind().NewRevision()
-	err := adopt.ConfirmOwnerFunc(e.revision, func() (metav1.Object, error) {
+	err := adopt.VerifyOwnerFunc(e.revision, func() (metav1.Object, error) {
 		return live, e.Live.Get(ctx, client.ObjectKeyFromObject(e.revision), live)
 	})
 	if err == nil && (live.GetGeneration() != e.revision.GetGeneration() || !e.isOwnedByPackage(live)) {

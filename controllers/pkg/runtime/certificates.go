@@ -140,7 +140,7 @@ func (c *certificateManager) caSecret(ctx context.Context) (*corev1.Secret, time
 }
 
 // checkOperatorSecrets returns an error if the CA or client Secret exists but cannot be adopted.
-// The cache holds only labeled Secrets, so a miss is confirmed with a live read.
+// The cache holds only labeled Secrets, so a miss is verified with a live read.
 func (c *certificateManager) checkOperatorSecrets(ctx context.Context) error {
 	for _, name := range []string{CASecretName, clientSecretName} {
 		for _, reader := range []client.Reader{c.client, c.live} {
@@ -173,7 +173,7 @@ func (c *certificateManager) ensure(ctx context.Context, spec certificateSpec) (
 			return have, wait, nil
 		case reader == c.live:
 			if spec.owner != nil {
-				if err := spec.owner.confirmAdoption(ctx, c.live, have); err != nil {
+				if err := spec.owner.verifyAdoption(ctx, c.live, have); err != nil {
 					return nil, 0, err
 				}
 			}

@@ -84,7 +84,7 @@ func canPreserve(have, want *appsv1.Deployment, marker string, certs mountedCert
 }
 
 func (o *objectManager) preserveSpec(ctx context.Context, parent owner, have *appsv1.Deployment, marker string) error {
-	if err := parent.confirmAdoption(ctx, o.live, have); err != nil {
+	if err := parent.verifyAdoption(ctx, o.live, have); err != nil {
 		return err
 	}
 	before := have.DeepCopy()

@@ -42,7 +42,7 @@ type objectManager struct {
 }
 
 // get reads the named object into an empty object, which stays empty if there is none. A cache miss
-// is confirmed with a live read, so that a forced apply never overwrites an unseen object.
+// is verified with a live read, so that a forced apply never overwrites an unseen object.
 func (o *objectManager) get(ctx context.Context, name string, object client.Object) error {
 	key := client.ObjectKey{Namespace: o.namespace, Name: name}
 	err := o.client.Get(ctx, key, object)

@@ -102,14 +102,14 @@ func (o owner) recognizes(object client.Object) bool {
 	return object.GetName() == o.revision.GetName() || object.GetLabels()[label] == name || selector[label] == name
 }
 
-// confirmAdoption returns adopt.ErrOwnerDeleted if the object exists without a reference to the
+// verifyAdoption returns adopt.ErrOwnerDeleted if the object exists without a reference to the
 // revision, and the revision is being deleted.
-func (o owner) confirmAdoption(ctx context.Context, live client.Reader, object client.Object) error {
+func (o owner) verifyAdoption(ctx context.Context, live client.Reader, object client.Object) error {
 	isOwner := func(ref metav1.OwnerReference) bool { return ref.UID == o.revision.GetUID() }
 	if !exists(object) || slices.ContainsFunc(object.GetOwnerReferences(), isOwner) {
 		return nil
 	}
-	if err := adopt.ConfirmOwner(ctx, live, o.revision); err != nil {
+	if err := adopt.VerifyOwner(ctx, live, o.revision); err != nil {
 		return fmt.Errorf("cannot adopt %s: %w", describe(object), err)
 	}
 	return nil
@@ -136,7 +136,7 @@ func (o *objectManager) takeControl(ctx context.Context, parent owner, object cl
 
 // adopt sets the controller and drops other field managers, without checking ownership.
 func (o *objectManager) adopt(ctx context.Context, parent owner, object client.Object) error {
-	if err := parent.confirmAdoption(ctx, o.live, object); err != nil {
+	if err := parent.verifyAdoption(ctx, o.live, object); err != nil {
 		return err
 	}
 	if err := adopt.Applied(ctx, o.client, object, parent.reference(), fieldManager); err != nil {

@@ -45,7 +45,7 @@ func (r *runtimeReconciler) applyServiceAccount(ctx context.Context, parent owne
 func (o *objectManager) applyShared(ctx context.Context, parent owner, config string, want, have *corev1.ServiceAccount) error {
 	managed := !exists(have) || have.Labels[LabelManagedBy] == ManagedBy || slices.ContainsFunc(have.OwnerReferences, refersToRevision)
 	if managed {
-		if err := parent.confirmAdoption(ctx, o.live, have); err != nil {
+		if err := parent.verifyAdoption(ctx, o.live, have); err != nil {
 			return err
 		}
 		metav1.SetMetaDataLabel(&want.ObjectMeta, LabelManagedBy, ManagedBy)

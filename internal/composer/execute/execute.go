@@ -109,7 +109,7 @@ func (e *executor) afterApply(o *model.Observation) *model.Observation {
 // verifyXR returns adopt.ErrOwnerDeleted if the cache has yet to see the XR's deletion. It may be called concurrently.
 func (e *executor) verifyXR(ctx context.Context) error {
 	x := e.values.Job.XR
-	err := adopt.ConfirmOwnerFunc(x, func() (metav1.Object, error) { return e.client.XR.API.Get(ctx, x.GetName(), metav1.GetOptions{}) })
+	err := adopt.VerifyOwnerFunc(x, func() (metav1.Object, error) { return e.client.XR.API.Get(ctx, x.GetName(), metav1.GetOptions{}) })
 	if errors.Is(err, adopt.ErrOwnerDeleted) {
 		e.xrDeleted.Store(true)
 	}

@@ -117,7 +117,7 @@ func (m *Manager) ValidateCache(ctx context.Context, gvk schema.GroupVersionKind
 			case <-ctx.Done():
 			}
 		}
-		if err := m.confirmCRDRevision(ctx, w, informer.Kind(), crd); err != nil {
+		if err := m.verifyCRDRevision(ctx, w, informer.Kind(), crd); err != nil {
 			return err
 		}
 	}
@@ -130,8 +130,8 @@ func (m *Manager) ValidateCache(ctx context.Context, gvk schema.GroupVersionKind
 	return nil
 }
 
-// confirmCRDRevision returns apierror.ErrStaleCache and has the informer replaced if the CRD has changed.
-func (m *Manager) confirmCRDRevision(ctx context.Context, w *watch, kind store.Kind, want crdRevision) error {
+// verifyCRDRevision returns apierror.ErrStaleCache and has the informer replaced if the CRD has changed.
+func (m *Manager) verifyCRDRevision(ctx context.Context, w *watch, kind store.Kind, want crdRevision) error {
 	got, err := m.getCRDRevision(ctx, kind)
 	if err != nil || got == want {
 		return err

@@ -13,6 +13,6 @@
 // finishing. The XR depends on the requirements of every iteration.
 //
 // Seeding skips to the final iteration by sending the requirements of the XR's previous reconcile
-// with the first request. See SeedHint for the conditions. If the response does not confirm the
+// with the first request. See SeedHint for the conditions. If the response does not match the
 // seeds, it is discarded and the step starts again without them.
 package pipeline

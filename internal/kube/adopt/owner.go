@@ -21,20 +21,20 @@ var ErrOwnerDeleted error = &apierrors.StatusError{ErrStatus: metav1.Status{
 	Status: metav1.StatusFailure, Code: http.StatusConflict, Reason: metav1.StatusReasonConflict, Message: "its owner was deleted",
 }}
 
-// ConfirmOwner reads a cached owner from the API server, and returns ErrOwnerDeleted if it must not
+// VerifyOwner reads a cached owner from the API server, and returns ErrOwnerDeleted if it must not
 // adopt an object. Call it after reading the object and before adding the owner reference.
 //
 // A deletion with --cascade=orphan also leaves objects without a reference, and their events can
 // arrive before the owner's. Restoring the reference would make the garbage collector delete them.
-func ConfirmOwner(ctx context.Context, live client.Reader, owner client.Object) error {
-	return ConfirmOwnerFunc(owner, func() (metav1.Object, error) {
+func VerifyOwner(ctx context.Context, live client.Reader, owner client.Object) error {
+	return VerifyOwnerFunc(owner, func() (metav1.Object, error) {
 		current := owner.DeepCopyObject().(client.Object)
 		return current, live.Get(ctx, client.ObjectKeyFromObject(owner), current)
 	})
 }
 
-// ConfirmOwnerFunc is ConfirmOwner for any client. get must not read from a cache.
-func ConfirmOwnerFunc(owner metav1.Object, get func() (metav1.Object, error)) error {
+// VerifyOwnerFunc is VerifyOwner for any client. get must not read from a cache.
+func VerifyOwnerFunc(owner metav1.Object, get func() (metav1.Object, error)) error {
 	switch current, err := get(); {
 	case apierror.IsObjectNotFound(err):
 		return ErrOwnerDeleted

@@ -219,7 +219,7 @@ func (a *Applier) ObserveLive(in Request, live *unstructured.Unstructured) {
 		return
 	}
 	if in.Live = live; a.IsStale(in) {
-		a.history.confirm(in.Owner, record{key: keyOf(in), version: versionOf(live)})
+		a.history.markVerified(in.Owner, record{key: keyOf(in), version: versionOf(live)})
 	}
 }
 
@@ -255,7 +255,7 @@ func (a *Applier) isApplied(in Request, wanted record) bool {
 	} else if !matchesExactly(in) {
 		return false
 	}
-	a.history.confirm(in.Owner, wanted)
+	a.history.markVerified(in.Owner, wanted)
 	return true
 }
 

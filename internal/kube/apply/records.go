@@ -61,8 +61,8 @@ func (h *recordStore) put(owner types.UID, r record, now time.Time) {
 	h.byOwner[owner] = have
 }
 
-// confirm stores a record without updating the time of the last write.
-func (h *recordStore) confirm(owner types.UID, r record) {
+// markVerified stores a record without updating the time of the last write.
+func (h *recordStore) markVerified(owner types.UID, r record) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 

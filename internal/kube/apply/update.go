@@ -24,7 +24,7 @@ func (a *Applier) Update(ctx context.Context, in Request) (*unstructured.Unstruc
 	same := known && last.desired == rec.desired
 	// The version is equal if the API server did not keep a value of the last update.
 	if same && last.version == rec.version && rec.version != 0 || contains(in.Live.Object, in.Object.Object) {
-		a.history.confirm(in.Owner, rec)
+		a.history.markVerified(in.Owner, rec)
 		return in.Live, Unchanged, nil
 	}
 
