@@ -75,7 +75,7 @@ func NewCommand(o *cli.Options) *cobra.Command {
 				return fmt.Errorf("cannot load the kubeconfig: %w", err)
 			}
 			if c.allResources {
-				return c.retire(cmd.Context(), args)
+				return c.orphanAll(cmd.Context(), args)
 			}
 			return c.run(cmd.Context(), args)
 		},
@@ -119,7 +119,8 @@ func (c *command) run(ctx context.Context, args []string) error {
 		return err
 	}
 	roots := c.rootsOf(objects)
-	r, text := newReport(roots), c.Out
+	r := newReport(roots)
+	text := c.Out
 	if c.output != "default" {
 		text = c.ErrOut
 	}
@@ -131,7 +132,10 @@ func (c *command) run(ctx context.Context, args []string) error {
 	}
 	c.warnOfRollouts(ctx, objects)
 	c.adviseOrphan(roots)
-	c.adviseAllResources(roots, args)
+	namesObject := strings.Contains(strings.Join(args, "/"), "/") // TYPE/NAME or TYPE NAME
+	if c.orphan && len(roots) == 0 && namesObject {
+		fmt.Fprintln(c.ErrOut, "To delete the XR or claim itself and keep all of its data, add --all-resources.")
+	}
 	if len(roots) > 0 && !c.dryRun {
 		if err = c.ask(ctx, "prune these resources"); err == nil {
 			c.release(ctx, roots)
@@ -142,12 +146,6 @@ func (c *command) run(ctx context.Context, args []string) error {
 		err = errors.Join(err, cli.PrintStructured(c.Out, c.output, r))
 	}
 	return err
-}
-
-func (c *command) adviseAllResources(roots []*root, args []string) {
-	if c.orphan && len(roots) == 0 && strings.Contains(strings.Join(args, "/"), "/") {
-		fmt.Fprintln(c.ErrOut, "To delete the XR or claim itself and keep all of its data, add --all-resources.")
-	}
 }
 
 // warnOfRollouts names the XRs that hold resources on an outdated revision. After a change to a shared input,

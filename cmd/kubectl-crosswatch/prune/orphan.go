@@ -57,7 +57,8 @@ func (c *command) printUnowned(ctx context.Context, out io.Writer, r *report) er
 	}
 	isDetached := make([]bool, len(orphaned))
 	forEach(ctx, len(orphaned), func(i int) { isDetached[i] = c.isDetached(ctx, orphaned[i]) })
-	detached, external := sets.New[string](), sets.New[string]()
+	detached := sets.New[string]()
+	external := sets.New[string]()
 	for i, res := range orphaned {
 		if isDetached[i] {
 			detached.Insert(nameOf(res.ObjectID))

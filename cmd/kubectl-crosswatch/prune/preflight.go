@@ -4,7 +4,6 @@
 package prune
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,22 +22,33 @@ import (
 )
 
 // preflight returns an error if the command could not finish. It changes nothing.
-func (r *retirement) preflight(ctx context.Context) error {
-	root := r.tree[0]
+func (o *orphaner) preflight(ctx context.Context) error {
+	root := o.tree[0]
 	if root.isLeaving() {
-		return r.tree.checkKept()
+		return o.tree.checkKept()
 	}
-	if err := r.checkIsRoot(ctx, root); err != nil {
+	if err := o.checkIsRoot(ctx, root); err != nil {
 		return err
 	}
 	if err := gitops.CheckEdit(root, "true", "metadata", "annotations", v1.AnnotationPaused); err != nil && !root.Paused() {
 		return err
 	}
-	errs := make([]error, len(r.tree))
-	forEach(ctx, len(r.tree), func(i int) {
-		errs[i] = cmp.Or(r.tree[i].checkReconciled(), r.checkUsages(ctx, r.tree[i]), r.checkPermissions(ctx, r.tree[i]))
+	errs := make([]error, len(o.tree))
+	forEach(ctx, len(o.tree), func(i int) {
+		errs[i] = o.checkNode(ctx, o.tree[i])
 	})
-	return errors.Join(errors.Join(errs...), r.tree.checkNested())
+	return errors.Join(errors.Join(errs...), o.tree.checkNested())
+}
+
+// checkNode returns the first reason why the command cannot handle the object.
+func (o *orphaner) checkNode(ctx context.Context, n *node) error {
+	if err := n.checkReconciled(); err != nil {
+		return err
+	}
+	if err := o.checkUsages(ctx, n); err != nil {
+		return err
+	}
+	return o.checkPermissions(ctx, n)
 }
 
 // checkKept returns an error unless the deletion of the root, which has started, loses nothing.
@@ -75,11 +85,11 @@ func (n *node) checkReconciled() error {
 }
 
 // checkIsRoot refuses an object that its XR or claim would create again.
-func (r *retirement) checkIsRoot(ctx context.Context, n *node) error {
-	if owner := metav1.GetControllerOfNoCopy(n); owner != nil && r.composites.Has(schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()) {
+func (o *orphaner) checkIsRoot(ctx context.Context, n *node) error {
+	if owner := metav1.GetControllerOfNoCopy(n); owner != nil && o.composites.Has(schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()) {
 		return fmt.Errorf("%s/%s composes it: name the outermost XR or claim, or remove it from the Composition and prune that XR's hold with --orphan", owner.Kind, owner.Name)
 	}
-	claim, err := r.claimOf(ctx, n.Unstructured)
+	claim, err := o.claimOf(ctx, n.Unstructured)
 	if claim != nil {
 		return fmt.Errorf("it belongs to the claim %s: name that claim instead", nameOf(xr.IDOf(claim)))
 	}
@@ -87,40 +97,43 @@ func (r *retirement) checkIsRoot(ctx context.Context, n *node) error {
 }
 
 // checkUsages refuses to delete an object that only Usages outside the tree protect.
-func (r *retirement) checkUsages(ctx context.Context, n *node) error {
+func (o *orphaner) checkUsages(ctx context.Context, n *node) error {
 	protects := func(usage *node) bool {
 		kind, _, _ := unstructured.NestedString(usage.Object, "spec", "of", "kind")
 		name, _, _ := unstructured.NestedString(usage.Object, "spec", "of", "resourceRef", "name")
 		return kind == n.GetKind() && name == n.GetName()
 	}
 	isUsed := func(obj metav1.Object) bool { return obj.GetLabels()[protectionv1beta1.LabelInUse] == "true" }
-	if n.role == roleOther || !isUsed(n) || slices.ContainsFunc(r.tree.with(roleUsage), protects) {
+	if n.role == roleOther || !isUsed(n) || slices.ContainsFunc(o.tree.with(roleUsage), protects) {
 		return nil
 	}
 	// A Usage that an earlier run deleted may have removed the label while the tree was read.
-	obj, err := r.get(ctx, n.id())
+	obj, err := o.get(ctx, n.id())
 	if obj == nil || !isUsed(obj) {
 		return err
 	}
 	return fmt.Errorf("%s has the label %s of a Usage that is not composed with it: delete that Usage first", n, protectionv1beta1.LabelInUse)
 }
 
-func (r *retirement) checkPermissions(ctx context.Context, n *node) error {
+func (o *orphaner) checkPermissions(ctx context.Context, n *node) error {
 	switch {
 	case n.role == roleOther && !n.isAtRisk():
 		return nil
 	case n.role == roleOther:
-		return r.authorize(ctx, n, "patch", "")
+		return o.authorize(ctx, n, "patch", "")
 	case n.role == roleComposite && n.DeletionPolicy() == v1.DeletionPipeline:
-		if err := r.authorize(ctx, n, "patch", "status"); err != nil {
+		if err := o.authorize(ctx, n, "patch", "status"); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(r.authorize(ctx, n, "patch", ""), r.authorize(ctx, n, "delete", ""))
+	if err := o.authorize(ctx, n, "patch", ""); err != nil {
+		return err
+	}
+	return o.authorize(ctx, n, "delete", "")
 }
 
-func (r *retirement) authorize(ctx context.Context, n *node, verb, subresource string) error {
-	mapping, err := r.mappingFor(n.id())
+func (o *orphaner) authorize(ctx context.Context, n *node, verb, subresource string) error {
+	mapping, err := o.mappingFor(n.id())
 	if err != nil {
 		return err
 	}
@@ -128,7 +141,7 @@ func (r *retirement) authorize(ctx context.Context, n *node, verb, subresource s
 	review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{
 		Verb: verb, Group: mapping.Resource.Group, Resource: mapping.Resource.Resource, Subresource: subresource, Namespace: n.GetNamespace(), Name: n.GetName(),
 	}
-	if review, err = r.reviews.SelfSubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{}); err != nil {
+	if review, err = o.reviews.SelfSubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{}); err != nil {
 		return fmt.Errorf("cannot check your permissions: %w", err)
 	}
 	if subresource != "" {

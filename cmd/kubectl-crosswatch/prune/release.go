@@ -28,26 +28,34 @@ const pollInterval = time.Second
 func (c *command) release(ctx context.Context, roots []*root) {
 	if c.orphan {
 		// An object can be in several holds, so every mark precedes the first confirmation.
-		forEach(ctx, len(roots), func(i int) { roots[i].fail(c.markOrphans(ctx, roots[i])) })
-		for _, r := range c.await(ctx, "Prepared", roots, isPrepared) {
+		forEach(ctx, len(roots), func(i int) {
+			if err := c.markOrphans(ctx, roots[i]); err != nil {
+				roots[i].fail(err)
+			}
+		})
+		unprepared := c.await(ctx, "Prepared", roots, isPrepared)
+		for _, r := range unprepared {
 			r.fail(fmt.Errorf("the status of %s does not show yet that all resources would be orphaned: %s", nameOf(r.id), r.delay()))
 		}
 	}
-	forEach(ctx, len(roots), func(i int) { roots[i].fail(c.confirm(ctx, roots[i])) })
-	for _, r := range c.await(ctx, "Finished", roots, func(r *root) bool { return c.isFinished(ctx, r) }) {
+	forEach(ctx, len(roots), func(i int) {
+		if err := c.confirm(ctx, roots[i]); err != nil {
+			roots[i].fail(err)
+		}
+	})
+	unfinished := c.await(ctx, "Finished", roots, func(r *root) bool { return c.isFinished(ctx, r) })
+	for _, r := range unfinished {
 		for _, h := range r.with(resultDelayed) {
 			h.Message = "the confirmation stays in effect, but the hold has not ended: " + r.delay()
 		}
 	}
 }
 
-// fail excludes the root's remaining holds from the confirmation, unless err is nil.
+// fail excludes the root's remaining holds from the confirmation.
 func (r *root) fail(err error) {
-	if err == nil {
-		return
-	}
 	for _, h := range r.with(resultUnconfirmed) {
-		h.Result, h.Message = resultFailed, err.Error()
+		h.Result = resultFailed
+		h.Message = err.Error()
 	}
 }
 
@@ -76,7 +84,8 @@ func (c *command) markOrphans(ctx context.Context, r *root) error {
 			if res.Effect == xr.EffectDeletes {
 				continue
 			}
-			if err := c.annotate(ctx, res.ObjectID, func(entries []string) []string { return append(entries, xr.OrphanEntry(h.ID)) }); err != nil {
+			addMark := func(entries []string) []string { return append(entries, xr.OrphanEntry(h.ID)) }
+			if err := c.annotate(ctx, res.ObjectID, addMark); err != nil {
 				return fmt.Errorf("cannot mark %s to be orphaned, so nothing was confirmed: %w", nameOf(res.ObjectID), err)
 			}
 		}
@@ -167,15 +176,17 @@ func (c *command) isFinished(ctx context.Context, r *root) bool {
 
 // conclude finds out how a hold ended, because a revert also removes it from the status.
 func (c *command) conclude(ctx context.Context, r *root, h *hold) {
-	outcome, current := resultPruned, r.object.Holds()
+	outcome := resultPruned
+	current := r.object.Holds()
 	for _, res := range h.Resources {
 		if res.Below != "" {
 			continue
 		}
 		obj, err := c.get(ctx, res.ObjectID)
 		isComposed := obj != nil && obj.GetDeletionTimestamp() == nil && metav1.GetControllerOfNoCopy(obj) != nil
+		isHeldAgain := slices.ContainsFunc(current, func(next xr.Hold) bool { return next.XR.UID == h.XR.UID && next.Lists(res.UID) })
 		switch {
-		case isComposed, slices.ContainsFunc(current, func(next xr.Hold) bool { return next.XR.UID == h.XR.UID && next.Lists(res.UID) }):
+		case isComposed, isHeldAgain:
 			h.setExpired()
 			return
 		case apierrors.IsForbidden(err):
@@ -189,20 +200,24 @@ func (c *command) conclude(ctx context.Context, r *root, h *hold) {
 
 // await polls the roots until isDone is true for each, and returns those for which it was not in time.
 func (c *command) await(ctx context.Context, verb string, roots []*root, isDone func(*root) bool) []*root {
-	waiting, printed := roots, -1
+	waiting := roots
+	printed := -1
 	var failure error
 	// The only errors are the timeout and an interrupt, which leave roots waiting.
 	_ = wait.PollUntilContextTimeout(ctx, pollInterval, c.timeout, true, func(ctx context.Context) (bool, error) {
-		left, errs := slices.Clone(waiting), make([]error, len(waiting))
+		left := slices.Clone(waiting)
+		errs := make([]error, len(waiting))
 		forEach(ctx, len(left), func(i int) {
-			if errs[i] = c.refresh(ctx, left[i]); errs[i] == nil && isDone(left[i]) {
+			errs[i] = c.refresh(ctx, left[i])
+			if errs[i] == nil && isDone(left[i]) {
 				left[i] = nil
 			}
 		})
 		if ctx.Err() == nil {
 			failure = cmp.Or(errs...)
 		}
-		if waiting = slices.DeleteFunc(left, func(r *root) bool { return r == nil }); len(waiting) != printed {
+		waiting = slices.DeleteFunc(left, func(r *root) bool { return r == nil })
+		if len(waiting) != printed {
 			printed = len(waiting)
 			fmt.Fprintf(c.ErrOut, "%s %d of %d XRs and claims\n", verb, len(roots)-len(waiting), len(roots))
 		}

@@ -51,7 +51,8 @@ func newHold(h xr.Hold, orphan bool) *hold {
 func (h *hold) isReleased() bool { return h.Result == resultPruned || h.Result == resultEnded }
 
 func (h *hold) setExpired() {
-	h.Result, h.Message = resultExpired, "the hold changed or ended after it was shown: run the command again to see the resources that are held now"
+	h.Result = resultExpired
+	h.Message = "the hold changed or ended after it was shown: run the command again to see the resources that are held now"
 }
 
 type report struct {

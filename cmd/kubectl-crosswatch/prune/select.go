@@ -33,9 +33,12 @@ type root struct {
 func (c *command) targets(args []string) ([]cli.Target, error) {
 	if len(args) > 0 {
 		target, err := c.Resolve(args...)
+		if err != nil {
+			return nil, err
+		}
+		selectsMany := c.allNamespaces || c.selector != ""
 		switch {
-		case err != nil:
-		case target.Name != "" && (c.allNamespaces || c.selector != ""):
+		case target.Name != "" && selectsMany:
 			err = errors.New("--all-namespaces and --selector cannot be used with a name")
 		case target.Name == "" && target.Namespace == "" && !c.allNamespaces:
 			err = fmt.Errorf("kind %s is cluster-scoped: add a name or --all-namespaces", target.GVK.Kind)
@@ -53,7 +56,8 @@ func (c *command) readSelected(ctx context.Context, args []string) ([]xr.XR, err
 	if err != nil {
 		return nil, err
 	}
-	objects, errs := make([][]xr.XR, len(targets)), make([]error, len(targets))
+	objects := make([][]xr.XR, len(targets))
+	errs := make([]error, len(targets))
 	forEach(ctx, len(targets), func(i int) { objects[i], errs[i] = c.readTarget(ctx, targets[i]) })
 	for i, err := range errs {
 		switch resource := targets[i].Resource.GroupResource(); {
@@ -95,7 +99,8 @@ func (c *command) readTarget(ctx context.Context, target cli.Target) (objects []
 		for _, obj := range page.Items {
 			add(&obj)
 		}
-		if options.Continue = page.GetContinue(); options.Continue == "" {
+		options.Continue = page.GetContinue()
+		if options.Continue == "" {
 			return objects, nil
 		}
 	}
@@ -105,11 +110,13 @@ func (c *command) readTarget(ctx context.Context, target cli.Target) (objects []
 // of all XRs below it, so preferring the longest list keeps the holds of one tree together.
 func (c *command) rootsOf(objects []xr.XR) (roots []*root) {
 	slices.SortStableFunc(objects, func(a, b xr.XR) int { return cmp.Compare(len(b.Holds()), len(a.Holds())) })
-	assigned, reported := sets.New[string](), sets.New[xr.ObjectID]()
+	assigned := sets.New[string]()
+	reported := sets.New[xr.ObjectID]()
 	for _, x := range objects {
 		r := &root{id: xr.IDOf(x.Unstructured), object: x}
 		for _, h := range x.Holds() {
-			if !assigned.Has(h.ID) && (c.composition == "" || c.composition == h.Composition) {
+			isSelected := c.composition == "" || c.composition == h.Composition
+			if !assigned.Has(h.ID) && isSelected {
 				assigned.Insert(h.ID)
 				r.holds = append(r.holds, newHold(h, c.orphan))
 			}
@@ -127,7 +134,8 @@ func (c *command) rootsOf(objects []xr.XR) (roots []*root) {
 // warnOfOthers reports the deletions that no confirmation affects. An XR and its ancestors all list them.
 func (c *command) warnOfOthers(r *root, reported sets.Set[xr.ObjectID]) {
 	for _, d := range r.object.Records().Deletions {
-		if (d.State == xr.DeletionPending || d.State == xr.DeletionHeld) && !reported.Has(d.ObjectID) {
+		waitsForOperator := d.State == xr.DeletionPending || d.State == xr.DeletionHeld
+		if waitsForOperator && !reported.Has(d.ObjectID) {
 			reported.Insert(d.ObjectID)
 			c.Warnf("prune cannot confirm the deletion of %s below %s. %s", nameOf(d.ObjectID), nameOf(r.id), cli.DescribeDeletion(d))
 		}

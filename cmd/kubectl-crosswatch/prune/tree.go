@@ -72,7 +72,10 @@ func (n *node) isLeaving() bool { return n.IsDeleting() && !n.Paused() }
 
 // isAtRisk reports whether the deletion of the tree would lose the object's data.
 func (n *node) isAtRisk() bool {
-	return n.role == roleOther && len(n.GetOwnerReferences()) > 0 || n.role == roleManaged && !protect.Orphans(n.Unstructured)
+	if n.role == roleOther {
+		return len(n.GetOwnerReferences()) > 0
+	}
+	return n.role == roleManaged && !protect.Orphans(n.Unstructured)
 }
 
 // A tree lists parents before their children, and was read in that order.
@@ -94,11 +97,13 @@ func (t tree) covers(data xr.ProtectedData) bool {
 	return data.Count < len(t) && names.HasAll(data.Resources...)
 }
 
-func (r *retirement) newNode(obj *unstructured.Unstructured, parent *node) *node {
-	n, kind := &node{XR: xr.New(obj, false), parent: parent}, obj.GroupVersionKind().GroupKind()
+func (o *orphaner) newNode(obj *unstructured.Unstructured, parent *node) *node {
+	n := &node{XR: xr.New(obj, false), parent: parent}
+	kind := obj.GroupVersionKind().GroupKind()
 	switch _, canOrphan := protect.OrphanSpec(obj); {
 	case parent != nil && !model.Owns(parent.Unstructured, obj):
-	case r.composites.Has(kind):
+		n.role = roleOther // It is not deleted with its parent, whatever its kind.
+	case o.composites.Has(kind):
 		n.role = roleComposite
 	case protectionv1beta1.IsUsage(kind):
 		n.role = roleUsage
@@ -110,23 +115,28 @@ func (r *retirement) newNode(obj *unstructured.Unstructured, parent *node) *node
 
 // readTree returns nil if the root does not exist. Tenants can write references, so it includes only
 // the objects that their parents own, and those without an owner, which the command never changes.
-func (r *retirement) readTree(ctx context.Context, root xr.ObjectID) (tree, error) {
-	obj, err := r.get(ctx, root)
+func (o *orphaner) readTree(ctx context.Context, root xr.ObjectID) (tree, error) {
+	obj, err := o.get(ctx, root)
 	if obj == nil {
 		return nil, err
 	}
-	t, seen := tree{r.newNode(obj, nil)}, sets.New(obj.GetUID())
+	t := tree{o.newNode(obj, nil)}
+	seen := sets.New(obj.GetUID())
 	for i := 0; i < len(t); i++ {
 		ids := childrenOf(t[i])
-		children, errs := make([]*unstructured.Unstructured, len(ids)), make([]error, len(ids))
-		forEach(ctx, len(ids), func(j int) { children[j], errs[j] = r.getIfServed(ctx, ids[j]) })
+		children := make([]*unstructured.Unstructured, len(ids))
+		errs := make([]error, len(ids))
+		forEach(ctx, len(ids), func(j int) { children[j], errs[j] = o.getIfServed(ctx, ids[j]) })
 		if err := cmp.Or(errs...); err != nil {
 			return nil, err
 		}
 		for _, child := range children {
-			if child != nil && !seen.Has(child.GetUID()) && (model.Owns(t[i].Unstructured, child) || len(child.GetOwnerReferences()) == 0) {
+			if child == nil || seen.Has(child.GetUID()) {
+				continue
+			}
+			if model.Owns(t[i].Unstructured, child) || len(child.GetOwnerReferences()) == 0 {
 				seen.Insert(child.GetUID())
-				t = append(t, r.newNode(child, t[i]))
+				t = append(t, o.newNode(child, t[i]))
 			}
 		}
 	}
@@ -146,17 +156,18 @@ func childrenOf(n *node) (ids []xr.ObjectID) {
 }
 
 // getIfServed returns nil for an unknown kind, unless the discovery of its group has failed.
-func (r *retirement) getIfServed(ctx context.Context, id xr.ObjectID) (*unstructured.Unstructured, error) {
-	obj, err := r.get(ctx, id)
+func (o *orphaner) getIfServed(ctx context.Context, id xr.ObjectID) (*unstructured.Unstructured, error) {
+	obj, err := o.get(ctx, id)
 	if !meta.IsNoMatchError(err) {
 		return obj, err
 	}
-	client, err := r.Config.ToDiscoveryClient()
+	client, err := o.Config.ToDiscoveryClient()
 	if err == nil {
 		_, _, err = client.ServerGroupsAndResources()
 	}
 	failed, isPartial := discovery.GroupDiscoveryFailedErrorGroups(err)
-	if err == nil || isPartial && failed[schema.FromAPIVersionAndKind(id.APIVersion, id.Kind).GroupVersion()] == nil {
+	onlyOthersFailed := isPartial && failed[schema.FromAPIVersionAndKind(id.APIVersion, id.Kind).GroupVersion()] == nil
+	if err == nil || onlyOthersFailed {
 		return nil, nil
 	}
 	return nil, fmt.Errorf("cannot look up the kind of %s: %w", nameOf(id), err)
@@ -180,7 +191,8 @@ func (t tree) printPlan(out io.Writer) error {
 }
 
 func (t tree) printKept(out io.Writer) error {
-	detached, external := sets.New[string](), sets.New[string]()
+	detached := sets.New[string]()
+	external := sets.New[string]()
 	for _, n := range t.with(roleOther) {
 		detached.Insert(n.String())
 	}

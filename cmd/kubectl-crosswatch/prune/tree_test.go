@@ -36,20 +36,20 @@ func TestPlanChangesOnlyWhatTheXROwns(t *testing.T) {
 		objects = append(objects, obj)
 	}
 	const managed = `forProvider: {}, managementPolicies: ["*"], `
-	names := []string{"twin", "no-policy", "foreign", "unowned", "missing"}
+	names := []string{"sharer", "no-policy", "foreign", "unowned", "missing"}
 	refs := append(make([]string, 0, len(names)+1), "{apiVersion: example.org/v1alpha1, kind: Bucket, name: unserved-version}")
 	for _, name := range names {
 		refs = append(refs, "{apiVersion: example.org/v1, kind: Bucket, name: "+name+"}")
 	}
 	add("App", "shop", "", "crossplane: {resourceRefs: ["+strings.Join(refs, ", ")+"]}")
 	add("Bucket", "unserved-version", "shop", managed)
-	add("Bucket", "twin", "shop", managed+"writeConnectionSecretToRef: {name: of-foreign}")
+	add("Bucket", "sharer", "shop", managed+"writeConnectionSecretToRef: {name: of-foreign}")
 	add("Bucket", "no-policy", "shop", "forProvider: {}, writeConnectionSecretToRef: {name: of-no-policy}")
 	add("Bucket", "foreign", "other", managed)
 	add("Bucket", "unowned", "", managed)
 	add("Secret", "of-foreign", "foreign", "")
 	add("Secret", "of-no-policy", "no-policy", "")
-	r := &retirement{
+	r := &orphaner{
 		command:    &command{client: fake.NewSimpleDynamicClient(runtime.NewScheme(), objects...), mapper: mapper},
 		composites: sets.New(schema.GroupKind{Group: "example.org", Kind: "App"}),
 	}
@@ -63,7 +63,7 @@ func TestPlanChangesOnlyWhatTheXROwns(t *testing.T) {
 		t.Fatal(err)
 	}
 	const want = `Deletes these managed resources, and keeps their external resources:
-  Bucket/twin (a)
+  Bucket/sharer (a)
   Bucket/unserved-version (a)
 Detaches and keeps:
   Bucket/no-policy (a)

@@ -32,16 +32,16 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// roundInterval is shorter than pollInterval, because a retirement reads one tree and waits many times.
+// roundInterval is shorter than pollInterval, because an orphaner reads one tree and waits many times.
 const roundInterval = 250 * time.Millisecond
 
-// A retirement deletes an XR or claim, and keeps the data below it.
+// An orphaner implements --all-resources: it deletes an XR or claim, and keeps the data below it.
 //
 // It stores nothing of its own: each round reads the tree and takes the first step that is left. It
 // deletes no managed resource itself, so until its last write, the user can cancel by ending the pauses.
 // That write deletes the root, and the operator does the rest. The command confirms the deletion
 // only just before, so that admission denies it for as long as anything would be lost.
-type retirement struct {
+type orphaner struct {
 	*command
 
 	// composites has the kinds of all XRs and claims.
@@ -53,16 +53,16 @@ type retirement struct {
 // A step returns what it waits for, or "" if the next step can follow.
 type step func(context.Context) (waitsFor string, err error)
 
-func (c *command) retire(ctx context.Context, args []string) error {
-	r, err := c.newRetirement(ctx, args)
+func (c *command) orphanAll(ctx context.Context, args []string) error {
+	o, err := c.newOrphaner(ctx, args)
 	if err != nil {
 		return err
 	}
-	root := r.tree[0].String()
-	if err := r.tree.printPlan(c.Out); err != nil {
+	root := o.tree[0].String()
+	if err := o.tree.printPlan(c.Out); err != nil {
 		return err
 	}
-	if err := r.preflight(ctx); err != nil {
+	if err := o.preflight(ctx); err != nil {
 		return fmt.Errorf("cannot orphan %s, so nothing was changed: %w", root, err)
 	}
 	if c.dryRun {
@@ -71,64 +71,66 @@ func (c *command) retire(ctx context.Context, args []string) error {
 	if err := c.ask(ctx, "delete "+root+" and keep its data"); err != nil {
 		return err
 	}
-	if err := r.repeat(ctx, r.advance); err != nil {
+	if err := o.repeat(ctx, o.advance); err != nil {
 		return fmt.Errorf("cannot orphan %s, which may remain paused until you run the command again: %w", root, err)
 	}
-	if err := r.tree.printKept(c.Out); err != nil {
+	if err := o.tree.printKept(c.Out); err != nil {
 		return err
 	}
-	if len(r.tree.with(roleOther)) > 0 {
+	if len(o.tree.with(roleOther)) > 0 {
 		fmt.Fprintln(c.ErrOut, "To keep generated passwords, a new XR must use the same names for the detached objects.")
 	}
-	if err := r.repeat(ctx, r.awaitDeletion); err != nil {
+	if err := o.repeat(ctx, o.awaitDeletion); err != nil {
 		return fmt.Errorf("the deletion of %s continues, and keeps its data: %w", root, err)
 	}
 	_, err = fmt.Fprintf(c.Out, "Deleted %s.\n", root)
 	return err
 }
 
-func (c *command) newRetirement(ctx context.Context, args []string) (*retirement, error) {
+func (c *command) newOrphaner(ctx context.Context, args []string) (*orphaner, error) {
 	// This also refreshes the discovery cache, in which a removed version would hide its objects.
 	kinds, err := c.ResolveCategories("claim", "composite")
 	if err != nil {
 		return nil, err
 	}
-	r := &retirement{command: c, composites: sets.New[schema.GroupKind]()}
+	o := &orphaner{command: c, composites: sets.New[schema.GroupKind]()}
 	for _, kind := range kinds {
-		r.composites.Insert(kind.GVK.GroupKind())
+		o.composites.Insert(kind.GVK.GroupKind())
 	}
 	target, err := c.ResolveObject(args...)
 	if err != nil {
 		return nil, err
 	}
-	if !r.composites.Has(target.GVK.GroupKind()) {
+	if !o.composites.Has(target.GVK.GroupKind()) {
 		return nil, fmt.Errorf("%s is neither an XR nor a claim", target)
 	}
-	r.tree, err = r.readTree(ctx, xr.ObjectID{APIVersion: target.GVK.GroupVersion().String(), Kind: target.GVK.Kind, Namespace: target.Namespace, Name: target.Name})
+	o.tree, err = o.readTree(ctx, xr.ObjectID{APIVersion: target.GVK.GroupVersion().String(), Kind: target.GVK.Kind, Namespace: target.Namespace, Name: target.Name})
 	switch {
 	case apierrors.IsForbidden(err):
 		return nil, fmt.Errorf("%w: ask an administrator to run the command", err)
-	case err == nil && r.tree == nil:
+	case err == nil && o.tree == nil:
 		return nil, fmt.Errorf("%s does not exist", target)
 	}
-	return r, err
+	return o, err
 }
 
 // repeat runs a step until it waits for nothing. Each new wait is printed, and has its own timeout.
-func (r *retirement) repeat(ctx context.Context, run step) error {
-	seen, deadline := sets.New[string](), time.Time{}
+func (o *orphaner) repeat(ctx context.Context, run step) error {
+	seen := sets.New[string]()
+	deadline := time.Time{}
 	return wait.PollUntilContextCancel(ctx, roundInterval, true, func(ctx context.Context) (bool, error) {
 		waitsFor, err := run(ctx)
 		if errors.Is(err, errChanged) {
-			waitsFor, err = "an object to stop changing", nil
+			waitsFor = "an object to stop changing"
+			err = nil
 		}
 		switch {
 		case err != nil || waitsFor == "":
 			return true, err
 		case !seen.Has(waitsFor):
 			seen.Insert(waitsFor)
-			deadline = time.Now().Add(r.timeout)
-			fmt.Fprintln(r.ErrOut, "Waiting for", cli.SingleLine(waitsFor))
+			deadline = time.Now().Add(o.timeout)
+			fmt.Fprintln(o.ErrOut, "Waiting for", cli.SingleLine(waitsFor))
 		case time.Now().After(deadline):
 			return false, fmt.Errorf("timed out waiting for %s", waitsFor)
 		}
@@ -138,13 +140,16 @@ func (r *retirement) repeat(ctx context.Context, run step) error {
 
 // advance is done once the root is being deleted. If detaching an object ends the denial, a GitOps
 // tool may delete the root at once, so keepAll follows all other changes.
-func (r *retirement) advance(ctx context.Context) (string, error) {
-	t, err := r.readTree(ctx, r.tree[0].id())
+func (o *orphaner) advance(ctx context.Context) (string, error) {
+	t, err := o.readTree(ctx, o.tree[0].id())
 	if err != nil {
 		return "", err
 	}
 	if t == nil || t[0].isLeaving() {
-		return "", cmp.Or(t.checkKept(), r.tree.checkKept())
+		if err := t.checkKept(); err != nil {
+			return "", err
+		}
+		return "", o.tree.checkKept()
 	}
 	if err := t.checkNested(); err != nil {
 		return "", err
@@ -154,8 +159,8 @@ func (r *retirement) advance(ctx context.Context) (string, error) {
 			return "", err
 		}
 	}
-	r.tree = t
-	for _, run := range []step{r.pause, r.pausePublishers, r.skipTeardowns, r.deleteUsages, r.keepAll, r.awaitAdmission, r.deleteRoot} {
+	o.tree = t
+	for _, run := range []step{o.pause, o.pausePublishers, o.skipTeardowns, o.deleteUsages, o.keepAll, o.awaitAdmission, o.deleteRoot} {
 		if waitsFor, err := run(ctx); waitsFor != "" || err != nil {
 			return waitsFor, err
 		}
@@ -164,14 +169,14 @@ func (r *retirement) advance(ctx context.Context) (string, error) {
 }
 
 // pause works from the top down, because a running XR resumes the objects that it composes.
-func (r *retirement) pause(ctx context.Context) (waitsFor string, _ error) {
-	stopped := sets.New[*node](nil)
-	for _, n := range r.tree.with(roleComposite) {
+func (o *orphaner) pause(ctx context.Context) (waitsFor string, _ error) {
+	stopped := sets.New[*node](nil) // nil is the parent of the root.
+	for _, n := range o.tree.with(roleComposite) {
 		switch {
 		case !stopped.Has(n.parent):
 			continue
 		case !n.isMarked() && !n.IsDeleting(): // The mark would resume a deleted root.
-			if err := r.patch(ctx, "pause", n, identity.PausePatch(true)); err != nil {
+			if err := o.patch(ctx, "pause", n, identity.PausePatch(true)); err != nil {
 				return "", err
 			}
 		case n.hasStopped():
@@ -184,13 +189,13 @@ func (r *retirement) pause(ctx context.Context) (waitsFor string, _ error) {
 }
 
 // pausePublishers keeps providers from restoring the owners of connection Secrets.
-func (r *retirement) pausePublishers(ctx context.Context) (waitsFor string, _ error) {
-	for _, n := range r.tree.with(roleManaged) {
+func (o *orphaner) pausePublishers(ctx context.Context) (waitsFor string, _ error) {
+	for _, n := range o.tree.with(roleManaged) {
 		if _, publishes := protect.ConnectionSecret(n.Unstructured); !publishes || n.hasStopped() {
 			continue
 		}
 		if !n.hasPause() {
-			if err := r.patch(ctx, "pause", n, object{"metadata": object{"annotations": object{v1.AnnotationPaused: "true"}}}); err != nil {
+			if err := o.patch(ctx, "pause", n, object{"metadata": object{"annotations": object{v1.AnnotationPaused: "true"}}}); err != nil {
 				return "", err
 			}
 		}
@@ -202,11 +207,11 @@ func (r *retirement) pausePublishers(ctx context.Context) (waitsFor string, _ er
 }
 
 // skipTeardowns keeps a pipeline from running again. It could create a managed resource that destroys.
-func (r *retirement) skipTeardowns(ctx context.Context) (string, error) {
-	for _, n := range r.tree.with(roleComposite) {
+func (o *orphaner) skipTeardowns(ctx context.Context) (string, error) {
+	for _, n := range o.tree.with(roleComposite) {
 		if n.DeletionPolicy() == v1.DeletionPipeline {
 			body := object{"status": object{"crossplane": object{"deletionPolicy": v1.DeletionBackground}}}
-			if err := r.patch(ctx, "skip the teardown of", n, body, "status"); err != nil {
+			if err := o.patch(ctx, "skip the teardown of", n, body, "status"); err != nil {
 				return "", err
 			}
 		}
@@ -215,16 +220,19 @@ func (r *retirement) skipTeardowns(ctx context.Context) (string, error) {
 }
 
 // deleteUsages removes the label with which a deleted Usage would wait for its using object.
-func (r *retirement) deleteUsages(ctx context.Context) (waitsFor string, err error) {
-	for _, n := range r.tree.with(roleUsage) {
-		if replays, _, _ := unstructured.NestedBool(n.Object, "spec", "replayDeletion"); replays || n.GetLabels()[v1.LabelComposite] != "" {
-			err = r.patch(ctx, "release", n, object{"metadata": object{"labels": object{v1.LabelComposite: nil}}, "spec": object{"replayDeletion": nil}})
+func (o *orphaner) deleteUsages(ctx context.Context) (waitsFor string, _ error) {
+	for _, n := range o.tree.with(roleUsage) {
+		replays, _, _ := unstructured.NestedBool(n.Object, "spec", "replayDeletion")
+		if replays || n.GetLabels()[v1.LabelComposite] != "" {
+			body := object{"metadata": object{"labels": object{v1.LabelComposite: nil}}, "spec": object{"replayDeletion": nil}}
+			if err := o.patch(ctx, "release", n, body); err != nil {
+				return "", err
+			}
 		}
-		if err == nil && !n.IsDeleting() {
-			err = r.delete(ctx, n, metav1.DeleteOptions{})
-		}
-		if err != nil {
-			return "", err
+		if !n.IsDeleting() {
+			if err := o.delete(ctx, n, metav1.DeleteOptions{}); err != nil {
+				return "", err
+			}
 		}
 		waitsFor = "the operator to remove the composed Usages"
 	}
@@ -232,47 +240,56 @@ func (r *retirement) deleteUsages(ctx context.Context) (waitsFor string, err err
 }
 
 // keepAll changes the objects for which admission denies the root's deletion last.
-func (r *retirement) keepAll(ctx context.Context) (string, error) {
-	kept, denied := append(r.tree.with(roleOther), r.tree.with(roleManaged)...), r.tree[0].Records().ProtectedData.Resources
+func (o *orphaner) keepAll(ctx context.Context) (string, error) {
+	kept := append(o.tree.with(roleOther), o.tree.with(roleManaged)...)
+	denied := o.tree[0].Records().ProtectedData.Resources
 	slices.SortStableFunc(kept, func(a, b *node) int {
 		return slices.Index(denied, a.id().String()) - slices.Index(denied, b.id().String())
 	})
 	for _, n := range kept {
-		if err := r.keep(ctx, n); err != nil {
+		if err := o.keep(ctx, n); err != nil {
 			return "", err
 		}
 	}
 	return "", nil
 }
 
-func (r *retirement) keep(ctx context.Context, n *node) error {
-	switch {
-	case !n.isAtRisk() && (n.role == roleOther || n.isMarked()):
+// keep detaches an object, or makes a managed resource orphan, unless an earlier round has done so.
+func (o *orphaner) keep(ctx context.Context, n *node) error {
+	if n.role == roleOther {
+		if !n.isAtRisk() {
+			return nil
+		}
+		name := n.GetAnnotations()[v1.AnnotationCompositionResourceName]
+		return o.patch(ctx, "detach", n, identity.DetachPatch(&model.Observation{Name: name, Object: n.Unstructured}))
+	}
+	if !n.isAtRisk() && n.isMarked() {
 		return nil
-	case n.role == roleOther:
-		return r.patch(ctx, "detach", n, identity.DetachPatch(&model.Observation{Name: n.GetAnnotations()[v1.AnnotationCompositionResourceName], Object: n.Unstructured}))
 	}
 	body, err := identity.OrphanPatch(n.Unstructured)
-	if err == nil {
-		err = r.patch(ctx, "orphan", n, body)
+	if err != nil {
+		return err
 	}
-	if err == nil && n.isAtRisk() {
-		err = fmt.Errorf("the API server did not store the policy of %s: check the admission webhooks and the CRD of the kind", n)
+	if err := o.patch(ctx, "orphan", n, body); err != nil {
+		return err
 	}
-	return err
+	if n.isAtRisk() {
+		return fmt.Errorf("the API server did not store the policy of %s: check the admission webhooks and the CRD of the kind", n)
+	}
+	return nil
 }
 
 // awaitAdmission tries every deletion. The operator resumes a managed resource whose deletion is denied,
 // and its provider would then own the connection Secret again.
-func (r *retirement) awaitAdmission(ctx context.Context) (string, error) {
+func (o *orphaner) awaitAdmission(ctx context.Context) (string, error) {
 	// The operator may know of resources that the XRs no longer reference. It does not update a deleted root's list.
-	if data := r.tree[0].Records().ProtectedData; !r.tree.covers(data) && !r.tree[0].IsDeleting() {
-		return fmt.Sprintf("the status of %s to stop listing %s as protected data", r.tree[0], data), nil
+	if data := o.tree[0].Records().ProtectedData; !o.tree.covers(data) && !o.tree[0].IsDeleting() {
+		return fmt.Sprintf("the status of %s to stop listing %s as protected data", o.tree[0], data), nil
 	}
-	deleted := r.tree.deleted()
+	deleted := o.tree.deleted()
 	errs := make([]error, len(deleted))
 	forEach(ctx, len(deleted), func(i int) {
-		err := r.delete(ctx, deleted[i], metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})
+		err := o.delete(ctx, deleted[i], metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})
 		// The confirmation of the root covers the XRs and claims below it.
 		if deleted[i].role != roleComposite || !needsConfirmation(err) {
 			errs[i] = err
@@ -289,27 +306,27 @@ func needsConfirmation(err error) bool {
 }
 
 // deleteRoot confirms the deletion, because managed resources that orphan still count as data.
-func (r *retirement) deleteRoot(ctx context.Context) (string, error) {
-	root := r.tree[0]
+func (o *orphaner) deleteRoot(ctx context.Context) (string, error) {
+	root := o.tree[0]
 	if root.IsDeleting() {
-		return "", r.patch(ctx, "resume", root, identity.PausePatch(true))
+		return "", o.patch(ctx, "resume", root, identity.PausePatch(true))
 	}
 	confirms := !protect.IsConfirmed(root)
 	if confirms {
-		if err := r.patch(ctx, "confirm the deletion of", root, object{"metadata": object{"annotations": object{v1alpha1.AnnotationAllowDeletion: "true"}}}); err != nil {
+		if err := o.patch(ctx, "confirm the deletion of", root, object{"metadata": object{"annotations": object{v1alpha1.AnnotationAllowDeletion: "true"}}}); err != nil {
 			return "", err
 		}
 	}
-	err := r.delete(ctx, root, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{ResourceVersion: new(root.GetResourceVersion())}})
+	err := o.delete(ctx, root, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{ResourceVersion: new(root.GetResourceVersion())}})
 	if err != nil && confirms {
-		err = errors.Join(err, r.withdrawConfirmation(context.WithoutCancel(ctx), root))
+		err = errors.Join(err, o.withdrawConfirmation(context.WithoutCancel(ctx), root))
 	}
 	return "", err
 }
 
 // withdrawConfirmation protects the root again, because the user may still cancel and resume it.
-func (r *retirement) withdrawConfirmation(ctx context.Context, root *node) error {
-	client, err := r.clientFor(root.id())
+func (o *orphaner) withdrawConfirmation(ctx context.Context, root *node) error {
+	client, err := o.clientFor(root.id())
 	if err == nil {
 		patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:null}}}`, root.GetUID(), v1alpha1.AnnotationAllowDeletion)
 		_, err = client.Patch(ctx, root.GetName(), types.MergePatchType, patch, metav1.PatchOptions{FieldManager: fieldManager})
@@ -318,18 +335,21 @@ func (r *retirement) withdrawConfirmation(ctx context.Context, root *node) error
 }
 
 // awaitDeletion describes the deepest object that is left, because the others may be waiting for it.
-func (r *retirement) awaitDeletion(ctx context.Context) (string, error) {
-	for r.tree = r.tree.deleted(); len(r.tree) > 0; r.tree = r.tree[:len(r.tree)-1] {
-		last := r.tree[len(r.tree)-1]
-		obj, err := r.get(ctx, last.id())
+func (o *orphaner) awaitDeletion(ctx context.Context) (string, error) {
+	o.tree = o.tree.deleted()
+	for len(o.tree) > 0 {
+		last := o.tree[len(o.tree)-1]
+		obj, err := o.get(ctx, last.id())
 		if err != nil {
 			return "", err
 		}
 		if obj == nil {
+			o.tree = o.tree[:len(o.tree)-1]
 			continue
 		}
-		waitsFor := fmt.Sprintf("%s to be deleted (%d left)", last, len(r.tree))
-		if last.Unstructured = obj; last.synced().Reason == commonv1.ReasonReconcileError {
+		waitsFor := fmt.Sprintf("%s to be deleted (%d left)", last, len(o.tree))
+		last.Unstructured = obj
+		if last.synced().Reason == commonv1.ReasonReconcileError {
 			waitsFor += ": " + last.synced().Message
 		}
 		return waitsFor, nil
@@ -344,8 +364,8 @@ type object = map[string]any
 var errChanged = errors.New("the object has changed")
 
 // patch applies a JSON merge patch to the version that was read, and updates the node.
-func (r *retirement) patch(ctx context.Context, action string, n *node, body object, subresources ...string) error {
-	client, err := r.clientFor(n.id())
+func (o *orphaner) patch(ctx context.Context, action string, n *node, body object, subresources ...string) error {
+	client, err := o.clientFor(n.id())
 	if err != nil {
 		return err
 	}
@@ -363,8 +383,8 @@ func (r *retirement) patch(ctx context.Context, action string, n *node, body obj
 	return writeError(action, n, err)
 }
 
-func (r *retirement) delete(ctx context.Context, n *node, options metav1.DeleteOptions) error {
-	client, err := r.clientFor(n.id())
+func (o *orphaner) delete(ctx context.Context, n *node, options metav1.DeleteOptions) error {
+	client, err := o.clientFor(n.id())
 	if err != nil {
 		return err
 	}
