@@ -27,8 +27,10 @@ func (x XR) StatusShowsComposed() bool {
 // restored with the XR. controlsResource is whether a composed resource has a controller reference
 // with the XR's UID. Some tenants can write the status, so the result must never grant anything.
 func (x XR) ComposedUnderCurrentUID(controlsResource bool) bool {
-	ready, created := x.readyCondition(), x.GetCreationTimestamp()
-	return x.StatusShowsComposed() && (controlsResource || !ready.LastTransitionTime.Before(&created))
+	ready := x.readyCondition()
+	created := x.GetCreationTimestamp()
+	isOwnStatus := controlsResource || !ready.LastTransitionTime.Before(&created)
+	return x.StatusShowsComposed() && isOwnStatus
 }
 
 func (x XR) readyCondition() commonv1.Condition {

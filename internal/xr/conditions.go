@@ -23,7 +23,8 @@ func (x XR) ObservedGeneration() any { return nestedValue(x.Object, "status", Fi
 // is so for a CRD that Crossplane generated, until the operator can update it. The field has a default,
 // so a stored status has it exactly if the CRD does.
 func (x XR) SetObservedGeneration(status map[string]any, generation int64) {
-	if delete(status, FieldObservedGeneration); x.ObservedGeneration() != nil {
+	delete(status, FieldObservedGeneration)
+	if x.ObservedGeneration() != nil {
 		status[FieldObservedGeneration] = generation
 	}
 }
@@ -49,13 +50,16 @@ func (x XR) SetConditions(conditions ...commonv1.Condition) {
 	status := commonv1.ConditionedStatus{Conditions: slices.Clone(before)}
 	status.SetConditions(conditions...)
 
-	next, changed := slices.Clone(raw), false
+	next := slices.Clone(raw)
+	changed := false
 	for i, c := range status.Conditions {
 		switch {
 		case i >= len(before):
-			next, changed = append(next, encodeCondition(c)), true
+			next = append(next, encodeCondition(c))
+			changed = true
 		case !c.Equal(before[i]):
-			next[i], changed = encodeCondition(c), true
+			next[i] = encodeCondition(c)
+			changed = true
 		}
 	}
 	if changed {

@@ -12,7 +12,8 @@ import (
 // Paused reports whether reconciliation is paused by annotation. A pause by a hold ends with the
 // XR's deletion.
 func (x XR) Paused() bool {
-	return x.annotation(v1.AnnotationPaused) == "true" && (!x.IsDeleting() || !IsPausedByHold(x.Unstructured))
+	pauseEnded := x.IsDeleting() && IsPausedByHold(x.Unstructured)
+	return x.annotation(v1.AnnotationPaused) == "true" && !pauseEnded
 }
 
 // ReconcileRequestedAt returns the token in the reconcile-requested-at annotation, or "".

@@ -50,9 +50,8 @@ func WithoutEmptyReferences(desired, live *unstructured.Unstructured, manager st
 // appliedValue returns the value at path if manager has applied it and it is not empty, or nil.
 func appliedValue(live *unstructured.Unstructured, manager string, path []string) any {
 	value := nestedValue(live.Object, path...)
-	if isEmpty(value) || !slices.ContainsFunc(ManagedFields(live), func(e ManagedFieldsEntry) bool {
-		return e.Applied && e.Manager == manager && e.Owns(path...)
-	}) {
+	hasApplied := func(e ManagedFieldsEntry) bool { return e.Applied && e.Manager == manager && e.Owns(path...) }
+	if isEmpty(value) || !slices.ContainsFunc(ManagedFields(live), hasApplied) {
 		return nil
 	}
 	return value

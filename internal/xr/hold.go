@@ -97,8 +97,12 @@ const (
 func (x XR) Holds() []Hold {
 	var holds []Hold
 	for _, item := range nestedSlice(x.Object, "status", FieldDeletionHolds) {
+		fields, ok := item.(map[string]any)
+		if !ok {
+			continue
+		}
 		var hold Hold
-		if fields, ok := item.(map[string]any); ok && runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &hold) == nil && hold.ID != "" {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &hold); err == nil && hold.ID != "" {
 			holds = append(holds, hold)
 		}
 	}
@@ -122,9 +126,11 @@ func SetHolds(status map[string]any, holds []Hold) {
 	for i := range holds {
 		items[i], _ = runtime.DefaultUnstructuredConverter.ToUnstructured(&holds[i]) // Converting a Hold cannot fail.
 	}
-	if status[FieldDeletionHolds] = items; len(items) == 0 {
+	if len(items) == 0 {
 		delete(status, FieldDeletionHolds)
+		return
 	}
+	status[FieldDeletionHolds] = items
 }
 
 // Lists reports whether the Hold, which may be nil, includes the object.

@@ -84,7 +84,8 @@ func match(pattern, name string) (text string, ok bool) {
 	prefix, suffix, hasStar := strings.Cut(pattern, "*")
 	rest, hasPrefix := strings.CutPrefix(name, prefix)
 	text, hasSuffix := strings.CutSuffix(rest, suffix)
-	return text, hasPrefix && hasSuffix && (hasStar || text == "")
+	coversText := hasStar || text == ""
+	return text, hasPrefix && hasSuffix && coversText
 }
 
 // overlap reports whether any name matches both patterns.
@@ -96,6 +97,7 @@ func overlap(a, b string) bool {
 		_, bMatches := match(b, a)
 		return aMatches || bMatches
 	}
-	return (strings.HasPrefix(prefixA, prefixB) || strings.HasPrefix(prefixB, prefixA)) &&
-		(strings.HasSuffix(suffixA, suffixB) || strings.HasSuffix(suffixB, suffixA))
+	prefixesAgree := strings.HasPrefix(prefixA, prefixB) || strings.HasPrefix(prefixB, prefixA)
+	suffixesAgree := strings.HasSuffix(suffixA, suffixB) || strings.HasSuffix(suffixB, suffixA)
+	return prefixesAgree && suffixesAgree
 }

@@ -72,7 +72,8 @@ func subdomain(prefix string) string {
 	// Each label between dots begins and ends with a letter or digit.
 	var labels []string
 	for label := range strings.SplitSeq(prefix, ".") {
-		if label = strings.Trim(label, "-"); label != "" {
+		label = strings.Trim(label, "-")
+		if label != "" {
 			labels = append(labels, label)
 		}
 	}

@@ -103,7 +103,9 @@ func (x XR) Records() (r Records) {
 // SetRecords replaces the Records in an XR's next status, or removes the field if they are empty.
 func SetRecords(status map[string]any, r Records) {
 	fields, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&r) // Converting Records cannot fail.
-	if status[FieldRecords] = fields; len(fields) == 0 {
+	if len(fields) == 0 {
 		delete(status, FieldRecords)
+		return
 	}
+	status[FieldRecords] = fields
 }

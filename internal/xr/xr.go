@@ -137,9 +137,11 @@ func (x XR) SetConnectionSecretRef(ref types.NamespacedName) {
 // be empty. As in Crossplane, the Secret is named after the XR's UID. Of an existing reference, only
 // the empty fields are set.
 func (x XR) DefaultConnectionSecretRef(namespace string) {
-	if own := x.connectionSecretFields(); namespace != "" {
-		x.SetConnectionSecretRef(types.NamespacedName{Namespace: cmp.Or(own.Namespace, namespace), Name: cmp.Or(own.Name, string(x.GetUID()))})
+	if namespace == "" {
+		return
 	}
+	own := x.connectionSecretFields()
+	x.SetConnectionSecretRef(types.NamespacedName{Namespace: cmp.Or(own.Namespace, namespace), Name: cmp.Or(own.Name, string(x.GetUID()))})
 }
 
 // ConnectionSecretRef returns a LegacyCluster XR's writeConnectionSecretToRef, or the zero value if

@@ -171,23 +171,23 @@ func (r *resource) summarize(verdict Verdict) Summary {
 		return s
 	case r.obj.GetDeletionTimestamp() != nil:
 		return Terminating()
-	case verdict == Awaited && (s.IsHealthy() || !isNested && s.leaves[0].reason == reasonUpdating):
+	case verdict == Awaited && s.IsHealthy():
+		return NotReady()
+	case verdict == Awaited && !isNested && s.leaves[0].reason == reasonUpdating:
 		return NotReady()
 	}
 	return s
 }
 
-func (r *resource) assessPaused() Summary {
-	if r.isReady() && r.isCurrent(r.GetCondition(commonv1.TypeReady)) && !slices.ContainsFunc(r.Conditions, commonv1.Condition.IsProgress) &&
-		r.GetCondition(typeLastAsyncOperation).Status != corev1.ConditionFalse {
-		return Summary{}
-	}
-	return Pending(commonv1.ReasonReconcilePaused, "")
-}
-
 func (r *resource) assess(verdict Verdict) Summary {
 	if r.isPaused() {
-		return r.assessPaused()
+		wasReady := r.isReady() && r.isCurrent(r.GetCondition(commonv1.TypeReady))
+		inProgress := slices.ContainsFunc(r.Conditions, commonv1.Condition.IsProgress)
+		operationFailed := r.GetCondition(typeLastAsyncOperation).Status == corev1.ConditionFalse
+		if wasReady && !inProgress && !operationFailed {
+			return Summary{}
+		}
+		return Pending(commonv1.ReasonReconcilePaused, "")
 	}
 	if c := r.failure(); c != nil {
 		if reason := awaitedInput(c.Message); reason != "" && !r.isReady() {
@@ -210,7 +210,8 @@ func (r *resource) assess(verdict Verdict) Summary {
 
 // failure returns the condition that reports a failure of the current generation, or nil.
 func (r *resource) failure() *commonv1.Condition {
-	synced, async := r.GetCondition(commonv1.TypeSynced), r.GetCondition(typeLastAsyncOperation)
+	synced := r.GetCondition(commonv1.TypeSynced)
+	async := r.GetCondition(typeLastAsyncOperation)
 	candidates := []commonv1.Condition{synced}
 	// Other kinds, such as an Argo Rollout, have Healthy=False during an ordinary update. XRs and
 	// claims are covered by nested.
@@ -219,7 +220,8 @@ func (r *resource) failure() *commonv1.Condition {
 	}
 	candidates = append(candidates, r.GetCondition(commonv1.TypeStalled))
 	// An operation that failed before Synced became True is being retried, which may succeed.
-	if r.isCurrent(synced) && (synced.Status != corev1.ConditionTrue || async.LastTransitionTime.After(synced.LastTransitionTime.Time)) {
+	isRetrying := synced.Status == corev1.ConditionTrue && !async.LastTransitionTime.After(synced.LastTransitionTime.Time)
+	if r.isCurrent(synced) && !isRetrying {
 		candidates = append(candidates, async)
 	}
 	for _, c := range candidates {
@@ -259,10 +261,17 @@ func (r *resource) isUpdating() bool {
 		// Every managed resource gets conditions, so its provider has not seen this one.
 		return IsManaged(r.obj)
 	}
-	observed := r.observedGeneration()
-	return observed != 0 && observed != r.obj.GetGeneration() || slices.ContainsFunc(r.Conditions, func(c commonv1.Condition) bool {
-		return c.Type == typeAsyncOperation && c.Status == corev1.ConditionFalse ||
-			(c.Type == commonv1.TypeSynced || c.Type == commonv1.TypeHealthy) && c.Status != corev1.ConditionTrue
+	if observed := r.observedGeneration(); observed != 0 && observed != r.obj.GetGeneration() {
+		return true
+	}
+	return slices.ContainsFunc(r.Conditions, func(c commonv1.Condition) bool {
+		switch c.Type {
+		case typeAsyncOperation:
+			return c.Status == corev1.ConditionFalse
+		case commonv1.TypeSynced, commonv1.TypeHealthy:
+			return c.Status != corev1.ConditionTrue
+		}
+		return false
 	})
 }
 

@@ -40,6 +40,7 @@ func (s *Stabilizer) Next(stored, next commonv1.Condition, now time.Time) common
 	case stored.ObservedGeneration != next.ObservedGeneration, stored.Reason != next.Reason, !sameWith(func(string) string { return "-" }):
 		s.rewordings = 0
 	case now.Sub(stored.LastTransitionTime.Time) >= rewordingInterval:
+		// The stored message is old enough to be replaced.
 	case s.rewordings == maxRewordings, sameWith(func(detail string) string { return identifier.ReplaceAllString(detail, "-") }):
 		return stored
 	default:

@@ -110,7 +110,8 @@ func (p *AddressPart) ConfigField() string {
 func (p *AddressPart) Changes(stored *unstructured.Unstructured, value string) bool {
 	old := p.In(stored)
 	if p.canonical != nil {
-		old, value = p.canonical(stored, old), p.canonical(stored, value)
+		old = p.canonical(stored, old)
+		value = p.canonical(stored, value)
 	}
 	return old != "" && old != value
 }
@@ -119,7 +120,8 @@ func (p *AddressPart) Changes(stored *unstructured.Unstructured, value string) b
 // abandoning data: the MR only observes, before and after, or has only ever failed to create its
 // external resource.
 func MayChangeAddress(stored, desired *unstructured.Unstructured) bool {
-	return onlyObserves(stored) && onlyObserves(desired) || wasNeverCreated(stored)
+	staysObserver := onlyObserves(stored) && onlyObserves(desired)
+	return staysObserver || wasNeverCreated(stored)
 }
 
 // MayLoseName reports whether an update can remove the external name of a stored MR.

@@ -79,18 +79,22 @@ func orphansResources(obj *unstructured.Unstructured, policy metav1.DeletionProp
 // DataOf returns what deleting an XR would destroy, given its resources. Of two versions of a resource,
 // the first counts. A nested XR or claim contributes the summary in its status.
 func (r *Rules) DataOf(parent *unstructured.Unstructured, resources []*unstructured.Unstructured) (data xr.ProtectedData) {
-	subject, seen := newParent(parent), sets.New(parent.GetUID())
+	subject := newParent(parent)
+	seen := sets.New(parent.GetUID())
 	for _, obj := range resources {
 		if seen.Has(obj.GetUID()) {
 			continue
 		}
-		if seen.Insert(obj.GetUID()); obj.GetDeletionTimestamp() != nil || !metav1.IsControlledBy(obj, parent) {
+		seen.Insert(obj.GetUID())
+		if obj.GetDeletionTimestamp() != nil || !metav1.IsControlledBy(obj, parent) {
 			continue
 		}
 		if nested := r.DataBelow(obj); nested.Count > 0 {
-			data.Count, data.Resources = data.Count+min(nested.Count, maxCount), append(data.Resources, nested.Resources...)
+			data.Count += min(nested.Count, maxCount)
+			data.Resources = append(data.Resources, nested.Resources...)
 		} else if r.losesData(subject, obj) {
-			data.Count, data.Resources = data.Count+1, append(data.Resources, xr.IDOf(obj).String())
+			data.Count++
+			data.Resources = append(data.Resources, xr.IDOf(obj).String())
 		}
 	}
 	slices.Sort(data.Resources)
@@ -120,25 +124,32 @@ func newParent(obj *unstructured.Unstructured) parentXR {
 func (r *Rules) losesData(parent parentXR, obj *unstructured.Unstructured) bool {
 	name := obj.GetAnnotations()[v1.AnnotationCompositionResourceName]
 	class := r.Classify(Subject{Object: obj, XR: parent.object, ResourceName: name})
-	return class == Protected || class != Exempt && parent.hold.Resource(obj.GetUID()).Reason == xr.HoldProtected
+	if class == Exempt {
+		return false
+	}
+	return class == Protected || parent.hold.Resource(obj.GetUID()).Reason == xr.HoldProtected
 }
 
 // OrphansWithXR is like Orphans for the deletion of an MR's XR, which first orphans the sharers that a hold
 // has paused.
 func OrphansWithXR(obj *unstructured.Unstructured) bool {
 	_, canOrphan := OrphanSpec(obj)
-	return Orphans(obj) || canOrphan && xr.IsPausedByHold(obj)
+	isOrphanedFirst := canOrphan && xr.IsPausedByHold(obj)
+	return Orphans(obj) || isOrphanedFirst
 }
 
 // MayProtect is false if no object of the kind can be classified as Protected.
 func (r *Rules) MayProtect(kind schema.GroupKind) bool {
-	return strings.Contains(kind.Group, ".") || slices.Contains(builtinKinds()[kind.Group], kind.Kind) || r != nil && len(r.protect) > 0
+	mayBeManaged := strings.Contains(kind.Group, ".")
+	hasProtectRules := r != nil && len(r.protect) > 0
+	return mayBeManaged || slices.Contains(builtinKinds()[kind.Group], kind.Kind) || hasProtectRules
 }
 
 // Denial returns the message with which admission denies the deletion of an XR, a claim or a composed
 // resource, or "". parent is the XR that controls the object, or nil. The policy may be empty.
 func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.DeletionPropagation) string {
-	if IsConfirmed(obj) || parent != nil && IsCascading(parent) {
+	goesWithParent := parent != nil && IsCascading(parent)
+	if IsConfirmed(obj) || goesWithParent {
 		return ""
 	}
 	kind := obj.GetKind()

@@ -56,7 +56,7 @@ func TestDataOfCountsWhatTheDeletionOfAnXRDestroys(t *testing.T) {
 		stored(t, "replaced", role, ofRoot),
 		stored(t, "nested", withData, ofRoot),
 		stored(t, "orphaning", orphaning, ofRoot),
-		stored(t, "twin", database, ofRoot, pausedSharer),
+		stored(t, "sharer", database, ofRoot, pausedSharer),
 
 		stored(t, "db", database, ofRoot),
 		stored(t, "role", role, ofRoot),

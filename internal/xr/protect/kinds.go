@@ -29,7 +29,10 @@ func (r *Rules) ProtectsKind(kind schema.GroupKind) bool {
 		return true
 	}
 	return r != nil && slices.ContainsFunc(r.protect, func(item rule) bool {
-		return (len(item.Kinds) == 0 || item.matchesKind(kind)) && (!item.ManagedResources || mayBeManaged)
+		if item.ManagedResources && !mayBeManaged {
+			return false
+		}
+		return len(item.Kinds) == 0 || item.matchesKind(kind)
 	})
 }
 

@@ -35,8 +35,11 @@ func IsManaged(obj *unstructured.Unstructured) bool {
 	if hasAny(obj, "crossplane", "compositionRef", "compositionUpdatePolicy", "compositeDeletePolicy", "resourceRefs") {
 		return false
 	}
+	if hasAny(obj, "forProvider") {
+		return true
+	}
 	// Some MRs, such as provider-sql's MSSQL Database, have no forProvider.
-	return hasAny(obj, "forProvider") || (hasAny(obj, "providerConfigRef") && hasAny(obj, deletionPolicy, managementPolicies))
+	return hasAny(obj, "providerConfigRef") && hasAny(obj, deletionPolicy, managementPolicies)
 }
 
 // Orphans reports whether obj is an MR whose deletion leaves the external resource, whether or not
@@ -133,7 +136,8 @@ func IsObserver(obj *unstructured.Unstructured) bool {
 func ExternalIdentity(obj *unstructured.Unstructured) string {
 	name := obj.GetAnnotations()[v1.AnnotationExternalName]
 	if m := manifest(obj); m != nil {
-		kind, namespace := m.GroupVersionKind().GroupKind().String(), m.GetNamespace()
+		kind := m.GroupVersionKind().GroupKind().String()
+		namespace := m.GetNamespace()
 		if slices.Contains(clusterScopedKinds, kind) {
 			namespace = ""
 		}
@@ -155,7 +159,8 @@ var clusterScopedKinds = []string{"Namespace", "PersistentVolume", "CustomResour
 // must check that obj owns the Secret before changing it.
 func ConnectionSecret(obj *unstructured.Unstructured) (types.NamespacedName, bool) {
 	const ref = "writeConnectionSecretToRef"
-	namespace, name := cmp.Or(obj.GetNamespace(), specString(obj, ref, "namespace")), specString(obj, ref, "name")
+	namespace := cmp.Or(obj.GetNamespace(), specString(obj, ref, "namespace"))
+	name := specString(obj, ref, "name")
 	if namespace == "" || name == "" {
 		return types.NamespacedName{}, false
 	}
@@ -185,7 +190,10 @@ func hasObjectPolicy(obj *unstructured.Unstructured) bool {
 
 func createsAndUpdates(obj *unstructured.Unstructured) bool {
 	actions, _, _ := unstructured.NestedStringSlice(obj.Object, "spec", managementPolicies)
-	return slices.Contains(actions, "*") || (slices.Contains(actions, "Create") && slices.Contains(actions, "Update"))
+	if slices.Contains(actions, "*") {
+		return true
+	}
+	return slices.Contains(actions, "Create") && slices.Contains(actions, "Update")
 }
 
 func hasAny(obj *unstructured.Unstructured, specFields ...string) bool {

@@ -78,7 +78,8 @@ func (r *Rules) Classify(s Subject) Class {
 		c.kinds = append(c.kinds, kind)
 		c.labels = labels.Merge(obj.GetLabels(), c.labels)
 		observes = observes || IsObserver(obj)
-		if isBuiltin(obj) && (s.ForAddress || !observes) {
+		deletesObserver := observes && !s.ForAddress
+		if isBuiltin(obj) && !deletesObserver {
 			class = Protected
 		}
 	}
@@ -122,16 +123,21 @@ func compile(specs []v1alpha1.ProtectionRule) []rule {
 }
 
 func (r rule) matches(c candidate, ifUnknown bool) bool {
-	return (len(r.Kinds) == 0 || slices.ContainsFunc(c.kinds, r.matchesKind)) &&
-		r.labels.Matches(c.labels) &&
-		matchesName(r.ResourceName, c.ResourceName, ifUnknown) &&
-		r.matchesNamespace(c.Subject) &&
-		(!r.ManagedResources || IsManaged(c.Object))
+	if len(r.Kinds) > 0 && !slices.ContainsFunc(c.kinds, r.matchesKind) {
+		return false
+	}
+	if r.ManagedResources && !IsManaged(c.Object) {
+		return false
+	}
+	return r.labels.Matches(c.labels) && matchesName(r.ResourceName, c.ResourceName, ifUnknown) && r.matchesNamespace(c.Subject)
 }
 
 func (r rule) matchesKind(kind schema.GroupKind) bool {
 	return slices.ContainsFunc(r.Kinds, func(p v1alpha1.KindPattern) bool {
-		return matchesPattern(p.Kind, kind.Kind) && (matchesPattern(p.Group, kind.Group) || matchesPattern(p.Group, withoutScope(kind).Group))
+		if !matchesPattern(p.Kind, kind.Kind) {
+			return false
+		}
+		return matchesPattern(p.Group, kind.Group) || matchesPattern(p.Group, withoutScope(kind).Group)
 	})
 }
 
@@ -183,7 +189,8 @@ func Validate(spec *v1alpha1.ProtectionPolicySpec) field.ErrorList {
 func validateRules(rules []v1alpha1.ProtectionRule, list *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	for i := range rules {
-		r, path := &rules[i], list.Index(i)
+		r := &rules[i]
+		path := list.Index(i)
 		switch {
 		case isEmpty(r):
 			errs = append(errs, field.Required(path, "must have kinds, selector, namespaces, resourceName or managedResources"))

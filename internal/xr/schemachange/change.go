@@ -55,7 +55,10 @@ type versionSchema struct {
 // The change is empty for a CRD that the XRD would not update. An error means that a schema is invalid.
 func Compare(k xcrd.Kind, present *extv1.CustomResourceDefinition) (Change, error) {
 	c := Change{Kind: k}
-	if present == nil || !metav1.IsControlledBy(present, k.XRD) && !k.IsAdoptable(present) {
+	if present == nil {
+		return c, nil
+	}
+	if !metav1.IsControlledBy(present, k.XRD) && !k.IsAdoptable(present) {
 		return c, nil
 	}
 	next, err := k.CRD()
@@ -67,9 +70,12 @@ func Compare(k xcrd.Kind, present *extv1.CustomResourceDefinition) (Change, erro
 			if !passes(present, next, from, to) || equality.Semantic.DeepEqual(specOf(from), specOf(to)) {
 				continue
 			}
-			before, beforeErr := compile(from)
-			after, afterErr := compile(to)
-			if err := cmp.Or(beforeErr, afterErr); err != nil {
+			before, err := compile(from)
+			if err != nil {
+				return c, err
+			}
+			after, err := compile(to)
+			if err != nil {
 				return c, err
 			}
 			c.transitions = append(c.transitions, transition{readableVersion(present, from), before, after})
@@ -86,7 +92,9 @@ func passes(present, next *extv1.CustomResourceDefinition, from, to extv1.Custom
 		return stored || to.Served
 	}
 	// Once the webhook is removed, nothing converts the objects that remain in a former storage version.
-	return to.Storage && !converts(next) && (from.Storage || stored && converts(present))
+	wasConverted := stored && converts(present)
+	holdsObjects := from.Storage || wasConverted
+	return to.Storage && !converts(next) && holdsObjects
 }
 
 func converts(crd *extv1.CustomResourceDefinition) bool {
@@ -162,7 +170,8 @@ func addDropped(paths sets.Set[string], path string, from, to *structuralschema.
 	if from == nil {
 		return
 	}
-	to, open = cmp.Or(to, &structuralschema.Structural{}), open || from.XPreserveUnknownFields
+	to = cmp.Or(to, &structuralschema.Structural{})
+	open = open || from.XPreserveUnknownFields
 	for name := range from.Properties {
 		if next := property(to, name); next != nil {
 			addDropped(paths, path+"."+name, property(from, name), next, false)
@@ -170,7 +179,8 @@ func addDropped(paths sets.Set[string], path string, from, to *structuralschema.
 			paths.Insert(path + "." + name)
 		}
 	}
-	if (open || from.XEmbeddedResource || from.AdditionalProperties != nil) && !keepsUndeclared(from, to) {
+	allowsUndeclared := open || from.XEmbeddedResource || from.AdditionalProperties != nil
+	if allowsUndeclared && !keepsUndeclared(from, to) {
 		paths.Insert(path + anyElement)
 	}
 	addDropped(paths, path+anyElement, from.Items, to.Items, open)
@@ -179,7 +189,8 @@ func addDropped(paths sets.Set[string], path string, from, to *structuralschema.
 
 // keepsUndeclared reports whether both schemas treat the fields that the first does not declare alike.
 func keepsUndeclared(from, to *structuralschema.Structural) bool {
-	return pruningOf(from) == pruningOf(to) && (from.Items != nil || to.Items == nil) &&
+	addsItemSchema := from.Items == nil && to.Items != nil
+	return pruningOf(from) == pruningOf(to) && !addsItemSchema &&
 		sets.KeySet(from.Properties).IsSuperset(sets.KeySet(to.Properties))
 }
 

@@ -51,7 +51,8 @@ func Stored(client dynamic.Interface) Source {
 			for i := range page.Items {
 				visit(&page.Items[i])
 			}
-			if options.Continue = page.GetContinue(); options.Continue == "" {
+			options.Continue = page.GetContinue()
+			if options.Continue == "" {
 				return nil
 			}
 		}
@@ -66,13 +67,15 @@ type Finding struct {
 
 func (f Finding) objects() string {
 	var parts []string
-	for i, n := range []int{f.XRs, f.Claims} {
-		if noun := []string{"XR", "claim"}[i]; n == 1 {
+	add := func(n int, noun string) {
+		if n == 1 {
 			parts = append(parts, "1 "+noun)
 		} else if n > 1 {
 			parts = append(parts, fmt.Sprintf("%d %ss", n, noun))
 		}
 	}
+	add(f.XRs, "XR")
+	add(f.Claims, "claim")
 	return strings.Join(parts, " and ")
 }
 
@@ -84,7 +87,8 @@ func scan(ctx context.Context, source Source, changes []Change, inspectorFor fun
 	findings := map[string]Finding{}
 	for _, c := range changes {
 		for _, t := range c.transitions {
-			inspect, counts := inspectorFor(c, t), map[string]int{}
+			inspect := inspectorFor(c, t)
+			counts := map[string]int{}
 			if inspect == nil || t.read == "" {
 				continue
 			}
@@ -108,7 +112,8 @@ func scan(ctx context.Context, source Source, changes []Change, inspectorFor fun
 func addCounts(findings map[string]Finding, counts map[string]int, ofClaims bool) {
 	for path, n := range counts {
 		f := findings[path]
-		if f.Path = path; ofClaims {
+		f.Path = path
+		if ofClaims {
 			f.Claims = max(f.Claims, n)
 		} else {
 			f.XRs = max(f.XRs, n)
@@ -131,7 +136,8 @@ func Erased(ctx context.Context, source Source, changes []Change) (e Erasures, _
 	var allowed, atRisk sets.Set[string]
 	for _, c := range changes {
 		for _, t := range c.transitions {
-			if atRisk = atRisk.Union(c.atRisk(t)); t.read == "" {
+			atRisk = atRisk.Union(c.atRisk(t))
+			if t.read == "" {
 				e.unchecked = e.unchecked.Union(c.atRisk(t))
 			}
 		}
@@ -237,8 +243,11 @@ func sameJSON(a, b any) bool {
 // fieldPath lets the annotation name all undeclared fields of an object at once. Otherwise a tenant
 // could block a change by adding new ones.
 func (c comparison) fieldPath(parent, name string, s *structuralschema.Structural) string {
-	_, declared := s.Properties[name]
-	if declared || s.AdditionalProperties == nil && plainName.MatchString(name) && !c.allowed.Has(parent+anyElement) {
+	if _, declared := s.Properties[name]; declared {
+		return parent + "." + name
+	}
+	isMapKey := s.AdditionalProperties != nil
+	if !isMapKey && plainName.MatchString(name) && !c.allowed.Has(parent+anyElement) {
 		return parent + "." + name
 	}
 	return parent + anyElement

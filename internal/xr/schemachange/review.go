@@ -26,7 +26,8 @@ import (
 // Load calls Compare with the stored CRD of each of xcrd.KindsOf.
 func Load(ctx context.Context, client dynamic.Interface, xrd *v1.CompositeResourceDefinition) (changes []Change, _ error) {
 	for _, k := range xcrd.KindsOf(xrd) {
-		c, crd := Change{Kind: k}, &extv1.CustomResourceDefinition{}
+		c := Change{Kind: k}
+		crd := &extv1.CustomResourceDefinition{}
 		stored, err := client.Resource(extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")).Get(ctx, k.CRDName(), metav1.GetOptions{})
 		if err == nil {
 			err = runtime.DefaultUnstructuredConverter.FromUnstructured(stored.Object, crd)
@@ -104,7 +105,9 @@ func (f fieldChanges) add(path string, from, to *structuralschema.Structural) {
 		return
 	}
 	from = cmp.Or(from, &structuralschema.Structural{})
-	if before, after := defaultOf(from), defaultOf(to); before != after {
+	before := defaultOf(from)
+	after := defaultOf(to)
+	if before != after {
 		f.defaults.Insert(fmt.Sprintf("%s from %.40s to %.40s", path, before, after))
 	}
 	if from.Type != "" && to.Type != "" && from.Type != to.Type {

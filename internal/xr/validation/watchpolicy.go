@@ -54,7 +54,10 @@ func validatePaths(spec *v1alpha1.WatchPolicySpec, path *field.Path) field.Error
 
 // invalidJSONPath unwraps an error of changefilter.New, which would repeat the value.
 func invalidJSONPath(path *field.Path, value string, err error) *field.Error {
-	return field.Invalid(path, value, cmp.Or(errors.Unwrap(err), err).Error())
+	if cause := errors.Unwrap(err); cause != nil {
+		err = cause
+	}
+	return field.Invalid(path, value, err.Error())
 }
 
 func validateSelection(spec *v1alpha1.WatchPolicySpec, path *field.Path) field.ErrorList {
@@ -81,7 +84,8 @@ func validateStoreMode(p *v1alpha1.WatchPolicy, path *field.Path) field.ErrorLis
 		modes[storeMode(p, k)] = true
 	}
 	var errs field.ErrorList
-	if len(p.Spec.Retain) > 0 && (modes[v1alpha1.StoreFull] || modes[v1alpha1.StoreOnDemand]) {
+	ignoresRetain := modes[v1alpha1.StoreFull] || modes[v1alpha1.StoreOnDemand]
+	if len(p.Spec.Retain) > 0 && ignoresRetain {
 		errs = append(errs, field.Forbidden(path.Child("retain"), "requires store: Projected"))
 	}
 	if !modes[v1alpha1.StoreOnDemand] {

@@ -51,7 +51,8 @@ func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinit
 	warnings = slices.Concat(xcrd.OverriddenFields(xrd), unknownSchemaFields(xrd), formerClaims(xrd))
 	for _, k := range kinds {
 		kindViolations, kindWarnings, err := c.checkKind(ctx, k)
-		violations, warnings = append(violations, kindViolations...), append(warnings, kindWarnings...)
+		violations = append(violations, kindViolations...)
+		warnings = append(warnings, kindWarnings...)
 		if err != nil || len(kindViolations) > 0 {
 			return violations, warnings, err // the claim CRD would repeat the errors in the schema
 		}
@@ -79,8 +80,7 @@ func (c *XRDChecker) checkKind(ctx context.Context, k xcrd.Kind) (violations, wa
 			return nil, nil, err
 		}
 		violations = append(violations, nameConflicts...)
-	case metav1.IsControlledBy(crd, k.XRD), k.IsAdoptable(crd):
-	default:
+	case !metav1.IsControlledBy(crd, k.XRD) && !k.IsAdoptable(crd):
 		return append(violations, MessageCRDNotControlled(k, crd)), warnings, nil
 	}
 	rendered, err := k.CRD()
@@ -102,22 +102,25 @@ func (c *XRDChecker) crd(ctx context.Context, name string) (*extv1.CustomResourc
 	crd := &extv1.CustomResourceDefinition{}
 	err := c.live.Get(ctx, client.ObjectKey{Name: name}, crd)
 	switch {
-	case apierrors.IsNotFound(err) || err == nil && crd.DeletionTimestamp != nil:
+	case apierrors.IsNotFound(err):
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("cannot get CRD %q: %w", name, err)
+	case crd.DeletionTimestamp != nil:
+		return nil, nil
 	}
 	return crd, nil
 }
 
 // nameConflicts reports the XRD's names that other CRDs in its API group already use. Each match is
-// confirmed with a live read, because discovery is briefly stale after a CRD is deleted.
+// verified with a live read, because discovery is briefly stale after a CRD is deleted.
 func (c *XRDChecker) nameConflicts(ctx context.Context, k xcrd.Kind) ([]string, error) {
 	served, err := ServedResources(ctx, c.api, k.XRD.Spec.Group)
 	if err != nil {
 		return nil, err
 	}
-	names, field := k.Names(), "spec.names"
+	names := k.Names()
+	field := "spec.names"
 	if k.IsClaim {
 		field = "spec.claimNames"
 	}

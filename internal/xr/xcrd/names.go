@@ -32,7 +32,8 @@ var (
 // ValidateNames returns an error if the XRD's name, plural or group is malformed or reserved. No
 // CRD or RBAC rule is created for such an XRD.
 func ValidateNames(xrd *v1.CompositeResourceDefinition) error {
-	group, plural := xrd.Spec.Group, xrd.Spec.Names.Plural
+	group := xrd.Spec.Group
+	plural := xrd.Spec.Names.Plural
 	switch {
 	case xrd.Name != plural+"."+group:
 		return fmt.Errorf("the XRD's name must be %q (<spec.names.plural>.<spec.group>)", plural+"."+group)

@@ -29,7 +29,8 @@ func renderSchema(k Kind, validation *v1.CompositeResourceValidation) (*extv1.JS
 	if err != nil {
 		return nil, err
 	}
-	spec, status := author.Properties["spec"], author.Properties["status"]
+	spec := author.Properties["spec"]
+	status := author.Properties["status"]
 	return &extv1.JSONSchemaProps{
 		Type:         typeObject,
 		Description:  author.Description,
