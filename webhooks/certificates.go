@@ -108,7 +108,8 @@ var errNoCertificate = errors.New("the serving certificate is not loaded yet")
 
 // Run renews the certificates until ctx is canceled.
 func (c *Certificates) Run(ctx context.Context) {
-	const minRetry, maxRetry = 100 * time.Millisecond, 30 * time.Second
+	const minRetry = 100 * time.Millisecond
+	const maxRetry = 30 * time.Second
 	retry := minRetry
 	for {
 		wait, err := c.renew(ctx)
@@ -117,7 +118,8 @@ func (c *Certificates) Run(ctx context.Context) {
 				return
 			}
 			c.log.Error(err, "Cannot renew the webhook certificate", "retryAfter", retry.String())
-			wait, retry = retry, min(2*retry, maxRetry)
+			wait = retry
+			retry = min(2*retry, maxRetry)
 		} else {
 			retry = minRetry
 		}
@@ -221,7 +223,8 @@ func (c *Certificates) serve(certificate *tls.Certificate, data map[string][]byt
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isNew := !bytes.Equal(c.data[pki.KeyBundle], data[pki.KeyBundle])
-	c.serving, c.data = certificate, data
+	c.serving = certificate
+	c.data = data
 	if isNew {
 		close(c.bundleChanged)
 		c.bundleChanged = make(chan struct{})

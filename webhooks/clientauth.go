@@ -32,7 +32,8 @@ func (a ClientAuth) tlsOption() (func(*tls.Config), error) {
 		return nil, fmt.Errorf("cannot load --webhook-client-ca-file: %w", err)
 	}
 	return func(config *tls.Config) {
-		config.ClientAuth, config.ClientCAs = tls.RequireAndVerifyClientCert, pool
+		config.ClientAuth = tls.RequireAndVerifyClientCert
+		config.ClientCAs = pool
 		config.VerifyConnection = func(state tls.ConnectionState) error {
 			if name := state.PeerCertificates[0].Subject.CommonName; a.Name != "" && name != a.Name {
 				return fmt.Errorf("the client certificate is for %q, but --webhook-client-name is %q", name, a.Name)

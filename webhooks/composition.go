@@ -101,7 +101,8 @@ func (c *referenceChecker) missingFunctions(ctx context.Context, composition *v1
 		if step.Function != "" {
 			continue // It is installed on demand.
 		}
-		name, fn := step.FunctionRef.Name, &pkgv1.Function{}
+		name := step.FunctionRef.Name
+		fn := &pkgv1.Function{}
 		err := c.client.Get(ctx, types.NamespacedName{Name: name}, fn)
 		switch {
 		case apierrors.IsNotFound(err), metav1.HasAnnotation(fn.ObjectMeta, pkgv1.AnnotationDigestParent):

@@ -127,7 +127,8 @@ func (c *configurator) watchChanges(ctx context.Context, changes chan<- event.Ge
 // Reconcile syncs all configurations.
 func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 	r := c.endpoint
-	if r.bundle, _ = c.certificates.Bundle(); len(r.bundle) == 0 {
+	r.bundle, _ = c.certificates.Bundle()
+	if len(r.bundle) == 0 {
 		return reconcile.Result{}, nil // loading the bundle triggers a reconcile
 	}
 	var err error

@@ -27,7 +27,8 @@ func finalizerWebhooks(e endpoint, operator string, xrds []v1.CompositeResourceD
 	xrds = slices.DeleteFunc(slices.Clone(xrds), func(d v1.CompositeResourceDefinition) bool { return d.GetScope() == v1.ScopeLegacyCluster })
 	w := newWebhook("teardown-finalizer", validationTimeout, e.clientConfig(validationService, finalizerPath))
 	w.MatchPolicy = new(admissionv1.Exact) // the rules match all versions
-	if w.Rules = deleteRules(merge(definedResources(xrds), nil)); len(w.Rules) == 0 {
+	w.Rules = deleteRules(merge(definedResources(xrds), nil))
+	if len(w.Rules) == 0 {
 		return nil
 	}
 	for i := range w.Rules {

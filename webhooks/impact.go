@@ -93,7 +93,10 @@ func (h *impactHandler) checkUsers(ctx context.Context, subject, kind string, ob
 func (h *impactHandler) cascadeWarnings(ctx context.Context, subject string, obj metav1.Object) []string {
 	isDeleted := func(owner metav1.OwnerReference) bool { return owner.UID == obj.GetUID() }
 	cascades := func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
-		return xrd.CascadesDeletion() && (xrd.UID == obj.GetUID() || slices.ContainsFunc(xrd.OwnerReferences, isDeleted))
+		if !xrd.CascadesDeletion() {
+			return false
+		}
+		return xrd.UID == obj.GetUID() || slices.ContainsFunc(xrd.OwnerReferences, isDeleted)
 	}
 	total := 0
 	for _, n := range h.count(ctx, cascades) {
@@ -140,7 +143,10 @@ func (h *impactHandler) isWaiting(ctx context.Context, name string) bool {
 	if err := h.live.Get(ctx, client.ObjectKey{Name: name}, xrd); client.IgnoreNotFound(err) != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot check whether an XRD is being deleted", "xrd", name)
 	}
-	return !xrd.CascadesDeletion() && (xrd.DeletionTimestamp != nil || h.isUninstalled(ctx, xrd))
+	if xrd.CascadesDeletion() {
+		return false
+	}
+	return xrd.DeletionTimestamp != nil || h.isUninstalled(ctx, xrd)
 }
 
 // isUninstalled reports whether the XRD's Configurations were all deleted. One command can delete a
@@ -152,9 +158,11 @@ func (h *impactHandler) isUninstalled(ctx context.Context, xrd *v1.CompositeReso
 			continue
 		}
 		pkg := &pkgv1.Configuration{}
-		err := h.live.Get(ctx, client.ObjectKey{Name: owner.Name}, pkg)
+		if err := h.live.Get(ctx, client.ObjectKey{Name: owner.Name}, pkg); client.IgnoreNotFound(err) != nil {
+			return false
+		}
 		keepsXRD := pkg.DeletionTimestamp == nil || slices.Contains(pkg.Finalizers, metav1.FinalizerOrphanDependents)
-		if client.IgnoreNotFound(err) != nil || pkg.UID == owner.UID && keepsXRD {
+		if pkg.UID == owner.UID && keepsXRD {
 			return false
 		}
 		packaged = true

@@ -100,10 +100,11 @@ type Config struct {
 }
 
 func (c *Config) validate() error {
+	lacksValidationCache := c.Shard == shard.Default && c.Caches[ValidationName] == nil
 	for name, isSet := range map[string]bool{
 		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil,
 		"dynamic clients":      c.Metadata != nil && c.Dynamic != nil,
-		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
+		"configuration caches": !lacksValidationCache && c.Caches[DeletionName] != nil,
 		"an engine":            c.Engine != nil && c.XRs != nil && c.Consent != nil,
 		"a cache sync check":   c.IsSynced != nil,
 		"a convergence check":  c.Converged != nil,

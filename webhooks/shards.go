@@ -49,7 +49,10 @@ func ownerOf(w admissionv1.ValidatingWebhook) shard.Name {
 // removes the webhooks of shards without XRDs, which may never run again.
 func replaceOwn(t shard.Topology, live, own []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
 	all := slices.DeleteFunc(slices.Clone(live), func(w admissionv1.ValidatingWebhook) bool {
-		return ownerOf(w) == t.Self || t.Self == shard.Default && !t.Has(ownerOf(w))
+		if ownerOf(w) == t.Self {
+			return true
+		}
+		return t.Self == shard.Default && !t.Has(ownerOf(w))
 	})
 	if t.Has(t.Self) {
 		all = append(all, own...)

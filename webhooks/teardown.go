@@ -142,8 +142,12 @@ func (h *teardownHandler) guardOf(ctx context.Context, obj client.Object) (*guar
 
 // mayCompose is false for a copy of a composed resource, which the teardown would never delete.
 func mayCompose(x xr.XR, obj client.Object) bool {
-	return !x.ResourceRefsAppliedBy(v1.CompositeFieldManager) || slices.ContainsFunc(x.ResourceRefs(), func(r xr.Ref) bool {
-		return r.Name == obj.GetName() && r.Kind == obj.GetObjectKind().GroupVersionKind().Kind && (r.Namespace == "" || r.Namespace == obj.GetNamespace())
+	if !x.ResourceRefsAppliedBy(v1.CompositeFieldManager) {
+		return true // The references may be incomplete.
+	}
+	return slices.ContainsFunc(x.ResourceRefs(), func(r xr.Ref) bool {
+		sameNamespace := r.Namespace == "" || r.Namespace == obj.GetNamespace()
+		return r.Name == obj.GetName() && r.Kind == obj.GetObjectKind().GroupVersionKind().Kind && sameNamespace
 	})
 }
 

@@ -40,7 +40,8 @@ func newVisibility(mgr ctrl.Manager, operatorNamespace string) (visibility, erro
 		return nil, err
 	}
 	return func(ctx context.Context, req admission.Request, resource schema.GroupResource, namespace string) bool {
-		if req.UserInfo.Username == "" || namespace != "" && namespace != req.Namespace && isController(req, operatorNamespace) {
+		leaksToTenants := namespace != "" && namespace != req.Namespace && isController(req, operatorNamespace)
+		if req.UserInfo.Username == "" || leaksToTenants {
 			return false
 		}
 		decision, _, err := delegate.Authorize(ctx, authorizer.AttributesRecord{

@@ -35,8 +35,11 @@ func (r *reconciler) keepNamespaces(ctx context.Context) error {
 		return nil
 	}
 	key := client.ObjectKey{Name: keepName}
-	policy, binding := &admissionv1.ValidatingAdmissionPolicy{}, &admissionv1.ValidatingAdmissionPolicyBinding{}
-	if err := errors.Join(client.IgnoreNotFound(r.live.Get(ctx, key, policy)), client.IgnoreNotFound(r.live.Get(ctx, key, binding))); err != nil {
+	policy := &admissionv1.ValidatingAdmissionPolicy{}
+	binding := &admissionv1.ValidatingAdmissionPolicyBinding{}
+	policyErr := client.IgnoreNotFound(r.live.Get(ctx, key, policy))
+	bindingErr := client.IgnoreNotFound(r.live.Get(ctx, key, binding))
+	if err := errors.Join(policyErr, bindingErr); err != nil {
 		return fmt.Errorf("cannot get the admission policy %q: %w", keepName, err)
 	}
 	err := errors.Join(

@@ -70,7 +70,8 @@ func (c Config) dataPolicySpec(operator string, groups []string) *admissionv1.Va
 	rules := []admissionv1.NamedRuleWithOperations{rule(admissionv1.Delete, extv1.GroupName, "customresourcedefinitions")}
 	if len(groups) > 0 {
 		xrs := rule(admissionv1.Delete, "", "*")
-		xrs.APIGroups, xrs.APIVersions = groups, []string{"*"}
+		xrs.APIGroups = groups
+		xrs.APIVersions = []string{"*"}
 		rules = append(rules, xrs)
 	}
 	return &admissionv1.ValidatingAdmissionPolicySpec{

@@ -128,8 +128,11 @@ func (r *reconciler) syncInUse(ctx context.Context) error {
 // sync applies a policy and its binding, or deletes them if spec is nil.
 func (r *reconciler) sync(ctx context.Context, name string, spec *admissionv1.ValidatingAdmissionPolicySpec) error {
 	key := client.ObjectKey{Name: name}
-	policy, binding := &admissionv1.ValidatingAdmissionPolicy{}, &admissionv1.ValidatingAdmissionPolicyBinding{}
-	if err := errors.Join(client.IgnoreNotFound(r.Policies[name].Get(ctx, key, policy)), client.IgnoreNotFound(r.Bindings[name].Get(ctx, key, binding))); err != nil {
+	policy := &admissionv1.ValidatingAdmissionPolicy{}
+	binding := &admissionv1.ValidatingAdmissionPolicyBinding{}
+	policyErr := client.IgnoreNotFound(r.Policies[name].Get(ctx, key, policy))
+	bindingErr := client.IgnoreNotFound(r.Bindings[name].Get(ctx, key, binding))
+	if err := errors.Join(policyErr, bindingErr); err != nil {
 		return err
 	}
 	if spec == nil {
@@ -140,16 +143,19 @@ func (r *reconciler) sync(ctx context.Context, name string, spec *admissionv1.Va
 
 // apiGroups returns the API groups of all XRDs, and those of all CRDs.
 func (r *reconciler) apiGroups(ctx context.Context) (groups, served sets.Set[string], _ error) {
-	xrds, crds := &v1.CompositeResourceDefinitionList{}, &metav1.PartialObjectMetadataList{}
+	xrds := &v1.CompositeResourceDefinitionList{}
+	crds := &metav1.PartialObjectMetadataList{}
 	crds.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))
 	err := errors.Join(r.client.List(ctx, xrds, client.UnsafeDisableDeepCopy), r.client.List(ctx, crds, client.UnsafeDisableDeepCopy))
-	groups, served = sets.New[string](), sets.New[string]()
+	groups = sets.New[string]()
+	served = sets.New[string]()
 	for i := range xrds.Items {
 		groups.Insert(xrds.Items[i].Spec.Group)
 	}
 	// A CRD outlives its XRD if a user removes the XRD's finalizers.
 	for i := range crds.Items {
-		owner, group := metav1.GetControllerOfNoCopy(&crds.Items[i]), schema.ParseGroupResource(crds.Items[i].Name).Group
+		owner := metav1.GetControllerOfNoCopy(&crds.Items[i])
+		group := schema.ParseGroupResource(crds.Items[i].Name).Group
 		served.Insert(group)
 		if owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && strings.HasPrefix(owner.APIVersion, v1.Group+"/") {
 			groups.Insert(group)
@@ -164,8 +170,11 @@ func (r *reconciler) hasProviders(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	for _, list := range []client.ObjectList{&pkgv1.ProviderRevisionList{}, &extv1alpha1.ManagedResourceDefinitionList{}} {
-		if err := r.client.List(ctx, list, client.Limit(1), client.UnsafeDisableDeepCopy); err != nil || meta.LenList(list) > 0 {
-			return err == nil, err
+		if err := r.client.List(ctx, list, client.Limit(1), client.UnsafeDisableDeepCopy); err != nil {
+			return false, err
+		}
+		if meta.LenList(list) > 0 {
+			return true, nil
 		}
 	}
 	return false, nil

@@ -99,11 +99,18 @@ func (c *Checker) newCheck(rules *protect.Rules) *check {
 
 func (k *check) denial(ctx context.Context, obj *unstructured.Unstructured, policy metav1.DeletionPropagation) (string, error) {
 	parent, hasXR, err := k.parentOf(ctx, obj)
-	if err != nil || hasXR && (parent == nil || protect.IsCascading(parent)) {
+	if err != nil {
 		return "", err
 	}
-	if denial := k.rules.Denial(obj, parent, policy); denial != "" && (hasXR || !hasCopiedAnnotation(obj)) {
-		return denial, nil
+	parentIsLeaving := parent == nil || protect.IsCascading(parent)
+	if hasXR && parentIsLeaving {
+		return "", nil
+	}
+	if denial := k.rules.Denial(obj, parent, policy); denial != "" {
+		onlyLooksComposed := !hasXR && hasCopiedAnnotation(obj)
+		if !onlyLooksComposed {
+			return denial, nil
+		}
 	}
 	data, err := k.unreportedData(ctx, obj, policy)
 	if err != nil {
@@ -112,19 +119,8 @@ func (k *check) denial(ctx context.Context, obj *unstructured.Unstructured, poli
 	if data.Count > 0 {
 		return protect.DataDenial(obj, data), nil
 	}
-	return k.contentsDenial(ctx, obj, policy)
-}
 
-// hasCopiedAnnotation reports whether an object without an XR only looks composed. Controllers copy
-// annotations and labels to their dependents, such as a StatefulSet, but not the field managers.
-func hasCopiedAnnotation(obj *unstructured.Unstructured) bool {
-	isOfXR := func(entry metav1.ManagedFieldsEntry) bool { return v1.IsOwner(entry.Manager) }
-	return metav1.GetControllerOfNoCopy(obj) != nil && !slices.ContainsFunc(obj.GetManagedFields(), isOfXR) &&
-		xr.New(obj, false).Records().ProtectedData.Count == 0
-}
-
-// contentsDenial checks the objects that are deleted with a namespace, a definition or a package.
-func (k *check) contentsDenial(ctx context.Context, obj *unstructured.Unstructured, policy metav1.DeletionPropagation) (string, error) {
+	// A namespace, a definition or a package takes other objects with it.
 	switch obj.GroupVersionKind().GroupKind() {
 	case namespaceKind:
 		return k.namespaceDenial(ctx, obj)
@@ -138,6 +134,14 @@ func (k *check) contentsDenial(ctx context.Context, obj *unstructured.Unstructur
 		return k.Providers.Denial(ctx, obj, policy), nil
 	}
 	return "", nil
+}
+
+// hasCopiedAnnotation reports whether an object without an XR only looks composed. Controllers copy
+// annotations and labels to their dependents, such as a StatefulSet, but not the field managers.
+func hasCopiedAnnotation(obj *unstructured.Unstructured) bool {
+	isOfXR := func(entry metav1.ManagedFieldsEntry) bool { return v1.IsOwner(entry.Manager) }
+	return metav1.GetControllerOfNoCopy(obj) != nil && !slices.ContainsFunc(obj.GetManagedFields(), isOfXR) &&
+		xr.New(obj, false).Records().ProtectedData.Count == 0
 }
 
 // parentOf reports whether the object's controller is an XR, and returns that XR unless it is gone.

@@ -198,9 +198,12 @@ func (k *check) countsAsData(ctx context.Context, kind Kind, obj *unstructured.U
 		return data.Count > 0, err
 	}
 	_, scope, err := k.controllerClient(ctx, obj)
-	// Only a cluster-scoped XR can have another tenant than its resource, so most XRs need not be read.
-	if err != nil || scope == v1.ScopeNamespaced && !k.hasData(nil, obj) {
+	if err != nil {
 		return false, err
+	}
+	// Only a cluster-scoped XR can have another tenant than its resource, so most XRs need not be read.
+	if scope == v1.ScopeNamespaced && !k.hasData(nil, obj) {
+		return false, nil
 	}
 	parent, hasXR, err := k.parentOf(ctx, obj)
 	if err != nil || !k.hasData(parent, obj) {
@@ -212,7 +215,10 @@ func (k *check) countsAsData(ctx context.Context, kind Kind, obj *unstructured.U
 	case parent == nil:
 		// The garbage collector deletes the object, unless it has orphaned it since the list.
 		current, err := k.Live.Resource(kind.Resource).Namespace(obj.GetNamespace()).Get(ctx, obj.GetName(), metav1.GetOptions{})
-		return err == nil && !isOwnedBy(current, metav1.GetControllerOfNoCopy(obj).UID), client.IgnoreNotFound(err)
+		if err != nil {
+			return false, client.IgnoreNotFound(err)
+		}
+		return !isOwnedBy(current, metav1.GetControllerOfNoCopy(obj).UID), nil
 	}
 	released, err := k.isReleased(ctx, parent)
 	return !released, err
@@ -223,8 +229,11 @@ func (k *check) hasData(parent, obj *unstructured.Unstructured) bool {
 	if protect.IsConfirmed(obj) {
 		return false
 	}
+	if protect.DeniedData(obj, "").Count > 0 {
+		return true
+	}
 	isComposed := parent != nil || xr.New(obj, false).IsComposed()
-	return protect.DeniedData(obj, "").Count > 0 || isComposed && obj.GetDeletionTimestamp() == nil && k.rules.LosesData(parent, obj)
+	return isComposed && obj.GetDeletionTimestamp() == nil && k.rules.LosesData(parent, obj)
 }
 
 // isReleased reports whether an XR's resources are being deleted anyway, or the topmost XR in their

@@ -48,7 +48,8 @@ var crdMessage = "deleting the CRD of an XRD or a provider would delete all its 
 	"To keep the data, keep the CRD until you have orphaned or moved its objects. " + protect.HowToConfirm("CRD")
 
 func crdDenial(crd metav1.Object) string {
-	if crd.GetDeletionTimestamp() == nil && slices.ContainsFunc(crd.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return slices.Contains(crdOwners, o.Kind) }) {
+	isDefinition := func(o metav1.OwnerReference) bool { return slices.Contains(crdOwners, o.Kind) }
+	if crd.GetDeletionTimestamp() == nil && slices.ContainsFunc(crd.GetOwnerReferences(), isDefinition) {
 		return crdMessage
 	}
 	return ""
@@ -57,7 +58,8 @@ func crdDenial(crd metav1.Object) string {
 // CompositeValidation is protect.DeniedData and its message, for the unconfirmed deletions that an admission
 // policy matches. It allows the deletion of any object that lacks the status field.
 func CompositeValidation(operator string) admissionv1.Validation {
-	const data, finalizers = "oldObject.status." + xr.FieldRecords + ".protectedData", "oldObject.metadata.?finalizers.orValue([])"
+	const data = "oldObject.status." + xr.FieldRecords + ".protectedData"
+	const finalizers = "oldObject.metadata.?finalizers.orValue([])"
 	allowed := []string{
 		`!has(oldObject.status) || type(oldObject.status) != map || !oldObject.status.?` + xr.FieldRecords + `.?protectedData.hasValue()`,
 		`!(` + NotACascade(operator) + `)`,

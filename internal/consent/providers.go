@@ -103,13 +103,15 @@ func (p *Providers) managedResources(ctx context.Context, kind string, target me
 		return nil, err
 	}
 	slices.Sort(crds)
-	found, errs := make([]string, len(crds)), make([]error, len(crds))
+	found := make([]string, len(crds))
+	errs := make([]error, len(crds))
 	var group errgroup.Group
 	group.SetLimit(concurrentLists)
 	for i, name := range crds {
 		group.Go(func() error {
 			var n int64
-			if n, errs[i] = p.count(ctx, name); n > 0 {
+			n, errs[i] = p.count(ctx, name)
+			if n > 0 {
 				found[i] = fmt.Sprintf("%d %s", n, name)
 			}
 			return nil
@@ -121,7 +123,8 @@ func (p *Providers) managedResources(ctx context.Context, kind string, target me
 
 // count returns the number of managed resources of a CRD.
 func (p *Providers) count(ctx context.Context, name string) (int64, error) {
-	key, mrd := client.ObjectKey{Name: name}, &extv1alpha1.ManagedResourceDefinition{}
+	key := client.ObjectKey{Name: name}
+	mrd := &extv1alpha1.ManagedResourceDefinition{}
 	if p.Cache.Get(ctx, key, mrd, client.UnsafeDisableDeepCopy) == nil {
 		// The MRD can have a version that its CRD does not serve yet.
 		if n, err := managedkind.Count(ctx, p.Metadata, managedkind.OfMRD(mrd)); !apierrors.IsNotFound(err) {

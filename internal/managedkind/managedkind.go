@@ -40,7 +40,8 @@ func Digest(spec extv1alpha1.ManagedResourceDefinitionSpec) (string, error) {
 func OfMRD(mrd *extv1alpha1.ManagedResourceDefinition) schema.GroupVersionResource {
 	resource := schema.ParseGroupResource(mrd.Name).WithVersion("")
 	for _, v := range mrd.Spec.Versions {
-		if v.Served && (v.Storage || resource.Version == "") {
+		isPreferred := v.Storage || resource.Version == ""
+		if v.Served && isPreferred {
 			resource.Version = v.Name
 		}
 	}
