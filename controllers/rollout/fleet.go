@@ -72,7 +72,8 @@ func (c *Controller) fleetOf(policy *v1alpha1.RolloutPolicy, xrs *engine.Control
 // members returns the governed XRs in order. It decodes only those that have changed.
 func (f *fleet) members(policy *v1alpha1.RolloutPolicy, xrd *v1.CompositeResourceDefinition, informer *store.Informer) []rollout.Member {
 	entries := informer.Entries("", nil)
-	decoded, members := make(map[types.UID]*decodedXR, len(entries)), make([]rollout.Member, 0, len(entries))
+	decoded := make(map[types.UID]*decodedXR, len(entries))
+	members := make([]rollout.Member, 0, len(entries))
 	moving := sets.New[types.UID]()
 	for _, move := range policy.Status.Moves {
 		moving.Insert(move.UID)
@@ -86,13 +87,17 @@ func (f *fleet) members(policy *v1alpha1.RolloutPolicy, xrd *v1.CompositeResourc
 			d.entry = entry.ID()
 			d.member, d.governed = rollout.MemberOf(policy, xr.New(entry.Object(), xrd.GetScope() == v1.ScopeLegacyCluster), xrd)
 		}
-		if decoded[entry.GetUID()] = d; d.governed {
+		decoded[entry.GetUID()] = d
+		if d.governed {
 			d.current = d.current || f.controller.HasReconciled(entry)
-			d.member.Stale, d.member.Busy = !d.current, moving.Has(entry.GetUID()) && !f.controller.IsIdle(entry)
+			d.member.Stale = !d.current
+			d.member.Busy = moving.Has(entry.GetUID()) && !f.controller.IsIdle(entry)
 			members = append(members, d.member)
 		}
 	}
-	f.decoded, f.generation, f.origin = decoded, xrd.Generation, policy.Status.Origin
+	f.decoded = decoded
+	f.generation = xrd.Generation
+	f.origin = policy.Status.Origin
 	return members
 }
 
@@ -110,7 +115,8 @@ func (f *fleet) convergedSince(converged bool, now time.Time) time.Time {
 func (f *fleet) observeTrials(e *engine.Engine, policy *v1alpha1.RolloutPolicy, members []rollout.Member) int {
 	moves := slices.DeleteFunc(slices.Clone(policy.Status.Moves), func(move v1alpha1.RolloutMove) bool { return !move.WithConsumers })
 	f.watchesConsumers.Store(len(moves) > 0) // before the consumers are read, so that no event is missed
-	decoded, index := map[uint64]rollout.Consumer{}, indexOf(members)
+	decoded := map[uint64]rollout.Consumer{}
+	index := indexOf(members)
 	for _, move := range moves {
 		m := index[move.UID]
 		if m == nil {
@@ -123,7 +129,8 @@ func (f *fleet) observeTrials(e *engine.Engine, policy *v1alpha1.RolloutPolicy, 
 				c.Standing = rollout.StandingOf(xr.New(n.Object(), false))
 			}
 			c.Busy = !n.Controller.IsIdle(n.Entry)
-			decoded[n.ID()], m.Consumers = c, append(m.Consumers, c)
+			decoded[n.ID()] = c
+			m.Consumers = append(m.Consumers, c)
 		}
 	}
 	f.consumers = decoded

@@ -71,12 +71,14 @@ func newPreviewer(c *Controller, policy string, kind schema.GroupKind) *previewe
 func (p *previewer) reset() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.results, p.waiting = map[rollout.Subject]*result{}, nil
+	p.results = map[rollout.Subject]*result{}
+	p.waiting = nil
 }
 
 // collect returns the results that still apply. Each is fresh in only one call.
 func (p *previewer) collect(in rollout.Input) map[rollout.Subject]rollout.Preview {
-	members, retry := indexOf(in.Members), in.Policy.Annotations[v1.AnnotationReconcileRequestedAt]
+	members := indexOf(in.Members)
+	retry := in.Policy.Annotations[v1.AnnotationReconcileRequestedAt]
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	maps.DeleteFunc(p.results, func(s rollout.Subject, r *result) bool {
@@ -85,7 +87,8 @@ func (p *previewer) collect(in rollout.Input) map[rollout.Subject]rollout.Previe
 	})
 	previews := make(map[rollout.Subject]rollout.Preview, len(p.results))
 	for subject, r := range p.results {
-		previews[subject], r.Fresh = r.Preview, false
+		previews[subject] = r.Preview
+		r.Fresh = false
 	}
 	return previews
 }
@@ -116,7 +119,8 @@ func (p *previewer) request(ctx context.Context, in rollout.Input, plan rollout.
 
 // schedule returns the number of workers that the caller must start.
 func (p *previewer) schedule(in rollout.Input, plan rollout.Plan) (workers int) {
-	members, now := indexOf(in.Members), p.controller.config.Clock.Now()
+	members := indexOf(in.Members)
+	now := p.controller.config.Clock.Now()
 	inputsOf := func(m *rollout.Member) inputs {
 		return inputs{
 			revision: m.Revision, generation: m.Generation, labels: m.Labels.String(), health: m.Health,
@@ -139,8 +143,10 @@ func (p *previewer) schedule(in rollout.Input, plan rollout.Plan) (workers int) 
 			j.deadline = 0
 		}
 		j.result = cmp.Or(p.results[subject], &result{inputs: j.inputs})
-		switch p.results[subject] = j.result; {
+		p.results[subject] = j.result
+		switch {
 		case j.result.running:
+			// The running preview enqueues the policy when it ends.
 		case j.result.retryAt.After(now) && j.result.inputs.functions == j.inputs.functions:
 			p.controller.enqueue(p.policy, j.result.retryAt.Sub(now))
 		default:
@@ -167,13 +173,15 @@ func (p *previewer) work(ctx context.Context) {
 		if !ok {
 			return
 		}
-		began, comparison := config.Clock.Now(), trial.Compare(p.kind, types.NamespacedName(j.member.RolloutXR))
+		began := config.Clock.Now()
+		comparison := trial.Compare(p.kind, types.NamespacedName(j.member.RolloutXR))
 		verdict := j.assess(func(revision string) preview.Effect {
 			ctx, cancel := context.WithTimeout(ctx, config.PreviewTimeout)
 			defer cancel()
 			return comparison.Run(ctx, revision)
 		})
-		if verdict.At = began; ctx.Err() == nil {
+		verdict.At = began
+		if ctx.Err() == nil {
 			p.finish(j, verdict)
 		}
 	}
@@ -183,11 +191,14 @@ func (p *previewer) next() (j job, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for len(p.waiting) > 0 {
-		j, p.waiting = p.waiting[0], p.waiting[1:]
+		j = p.waiting[0]
+		p.waiting = p.waiting[1:]
 		if r := j.result; !r.running && !r.Fresh {
 			now := p.controller.config.Clock.Now()
-			r.running, r.since = true, cmp.Or(r.since, now)
-			j.attempts, j.waited = r.attempts, now.Sub(r.since)
+			r.running = true
+			r.since = cmp.Or(r.since, now)
+			j.attempts = r.attempts
+			j.waited = now.Sub(r.since)
 			return j, true
 		}
 	}
@@ -202,7 +213,8 @@ func (p *previewer) finish(j job, verdict rollout.Preview) {
 	verdict.Fresh = true
 	next := result{Preview: verdict, inputs: j.inputs}
 	if verdict.Message != "" {
-		next.attempts, next.since = j.attempts+1, j.result.since
+		next.attempts = j.attempts + 1
+		next.since = j.result.since
 	}
 	if verdict.Verdict == rollout.Unknown {
 		next.retryAt = p.controller.config.Clock.Now().Add(min(maxRetryDelay, time.Second<<min(j.attempts, 5)))
@@ -214,7 +226,8 @@ func (p *previewer) finish(j job, verdict rollout.Preview) {
 func (p *previewer) leave() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.workers--; p.workers == 0 {
+	p.workers--
+	if p.workers == 0 {
 		p.controller.enqueue(p.policy, 0)
 	} else {
 		p.controller.enqueue(p.policy, batchDelay)

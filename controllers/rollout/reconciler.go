@@ -52,7 +52,8 @@ func (c *Controller) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, err
 	}
 	xrd, problem := findDefinition(policy, composition, topology.XRDs)
-	if in.Problem = cmp.Or(in.Problem, problem); xrd != nil && topology.Self.Owns(xrd) {
+	in.Problem = cmp.Or(in.Problem, problem)
+	if xrd != nil && topology.Self.Owns(xrd) {
 		return c.advance(ctx, in, xrd)
 	}
 	c.forget(req.Name)
@@ -84,8 +85,12 @@ func findDefinition(policy *v1alpha1.RolloutPolicy, composition *v1.Composition,
 	}
 	kind := composition.Spec.CompositeTypeRef.GroupVersionKind().GroupKind()
 	for i := range xrds {
+		d := &xrds[i]
+		if d.GetCompositeGroupVersionKind().GroupKind() != kind {
+			continue
+		}
 		// If several XRDs name the kind, only one of them has had a controller.
-		if d := &xrds[i]; d.GetCompositeGroupVersionKind().GroupKind() == kind && (found == nil || d.Status.Controllers.CompositeResourceType.Kind != "") {
+		if found == nil || d.Status.Controllers.CompositeResourceType.Kind != "" {
 			found = d
 		}
 	}
@@ -115,12 +120,14 @@ func (c *Controller) advance(ctx context.Context, in rollout.Input, xrd *v1.Comp
 		}
 	}
 	in.Converged = c.config.Converged() // first, so that the trackers are complete if it is true
-	in.Members, in.Since = f.members(policy, xrd, informer), f.convergedSince(in.Converged, c.config.Clock.Now())
+	in.Members = f.members(policy, xrd, informer)
+	in.Since = f.convergedSince(in.Converged, c.config.Clock.Now())
 	consumers := f.observeTrials(c.config.Engine, policy, in.Members)
 	in.Previews = f.previews.collect(in)
 
 	plan := rollout.Decide(c.config.Clock.Now(), in)
-	if plan.Status.Definition = xrd.Name; in.Converged && in.Predecessor == nil {
+	plan.Status.Definition = xrd.Name
+	if in.Converged && in.Predecessor == nil {
 		plan.Status.Consumers = consumers
 	}
 	if err := c.store(ctx, policy, plan); err != nil {
@@ -137,7 +144,8 @@ func (c *Controller) advance(ctx context.Context, in rollout.Input, xrd *v1.Comp
 // no status.
 func (c *Controller) awaitController(ctx context.Context, in rollout.Input, xrd *v1.CompositeResourceDefinition) (reconcile.Result, error) {
 	if in.Policy.Status.ObservedGeneration != in.Policy.Generation {
-		in.Newest, in.Problem = nil, cmp.Or(in.Problem, rollout.Problem{
+		in.Newest = nil
+		in.Problem = cmp.Or(in.Problem, rollout.Problem{
 			Reason: commonv1.ReasonDefinitionNotFound, Message: fmt.Sprintf("XRD %q is not established yet. If this persists, check its conditions", xrd.Name),
 		})
 		plan := rollout.Decide(c.config.Clock.Now(), in)
@@ -170,7 +178,8 @@ func (c *Controller) readInput(ctx context.Context, policy *v1alpha1.RolloutPoli
 	hash, err := revision.Hash(composition)
 	if newest := in.Revisions.Newest(); err == nil && newest != nil && newest.Labels[v1.LabelCompositionHash] == revision.HashLabel(hash) {
 		grace, _ := v1.DeletionGracePeriod(newest.Annotations, c.config.GracePeriod) // The previews report an error.
-		in.Newest, in.GracePeriod = newest, min(grace, maxReleaseDelay)
+		in.Newest = newest
+		in.GracePeriod = min(grace, maxReleaseDelay)
 	}
 	return in, composition, err
 }
@@ -197,8 +206,11 @@ func (c *Controller) revisionsOf(ctx context.Context, composition string) (rollo
 // store writes the finalizer and the status if they have changed, and then reports the transition.
 func (c *Controller) store(ctx context.Context, cached *v1alpha1.RolloutPolicy, plan rollout.Plan) error {
 	policy := cached.DeepCopy()
-	if err := c.syncFinalizer(ctx, policy, plan.HoldsBack); err != nil || policy.DeletionTimestamp != nil && len(policy.Finalizers) == 0 {
+	if err := c.syncFinalizer(ctx, policy, plan.HoldsBack); err != nil {
 		return client.IgnoreNotFound(err)
+	}
+	if policy.DeletionTimestamp != nil && len(policy.Finalizers) == 0 {
+		return nil // The policy is gone.
 	}
 	if !equality.Semantic.DeepEqual(cached.Status, plan.Status) {
 		plan.Status.DeepCopyInto(&policy.Status)
@@ -229,8 +241,10 @@ func (c *Controller) syncFinalizer(ctx context.Context, policy *v1alpha1.Rollout
 		return nil
 	}
 	return patch.Object(ctx, c.client, policy, func() {
-		if controllerutil.RemoveFinalizer(policy, v1alpha1.FinalizerRollout); wanted {
+		if wanted {
 			controllerutil.AddFinalizer(policy, v1alpha1.FinalizerRollout)
+		} else {
+			controllerutil.RemoveFinalizer(policy, v1alpha1.FinalizerRollout)
 		}
 	}, client.FieldOwner(v1.ClientSideManager))
 }

@@ -45,10 +45,11 @@ func (j *job) assess(run func(revision string) preview.Effect) rollout.Preview {
 		return rollout.Preview{Verdict: j.assessError(effect.Err, run), Message: effect.Err.Error()}
 	case len(effect.Deleted) > 0:
 		if deleted := without(effect.Deleted, run(j.member.Revision).Deleted); len(deleted) > 0 {
-			return rollout.Preview{
-				Verdict: rollout.Deletes, Deletions: deleted,
-				StableDeletes: j.stable == j.revision || j.stable != j.member.Revision && len(without(deleted, run(j.stable).Deleted)) == 0,
+			stableDeletes := j.stable == j.revision
+			if !stableDeletes && j.stable != j.member.Revision {
+				stableDeletes = len(without(deleted, run(j.stable).Deleted)) == 0
 			}
+			return rollout.Preview{Verdict: rollout.Deletes, Deletions: deleted, StableDeletes: stableDeletes}
 		}
 	}
 	if !effect.Changed {
@@ -73,8 +74,11 @@ func (j *job) assessError(err error, run func(revision string) preview.Effect) r
 		}
 		return rollout.Broken
 	}
+	if isTransient(err) && j.attempts < maxAttempts {
+		return rollout.Unknown
+	}
 	// An outage may have ended, or the XR may have been edited, between the two previews.
-	if isTransient(err) && j.attempts < maxAttempts || run(j.revision).Err == nil {
+	if run(j.revision).Err == nil {
 		return rollout.Unknown
 	}
 	return rollout.Fails

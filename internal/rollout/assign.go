@@ -21,8 +21,10 @@ import (
 func Governing(policies []v1alpha1.RolloutPolicy, composition string) (oldest *v1alpha1.RolloutPolicy) {
 	for i := range policies {
 		p := &policies[i]
-		if p.Spec.CompositionRef.Name == composition &&
-			(oldest == nil || cmp.Or(p.CreationTimestamp.Compare(oldest.CreationTimestamp.Time), cmp.Compare(p.Name, oldest.Name)) < 0) {
+		if p.Spec.CompositionRef.Name != composition {
+			continue
+		}
+		if oldest == nil || cmp.Or(p.CreationTimestamp.Compare(oldest.CreationTimestamp.Time), cmp.Compare(p.Name, oldest.Name)) < 0 {
 			oldest = p
 		}
 	}
@@ -33,8 +35,12 @@ func Governing(policies []v1alpha1.RolloutPolicy, composition string) (oldest *v
 // is unless the policy moves it, or its user selects another revision.
 func Allowed(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefinition, all Revisions) (*v1.CompositionRevision, error) {
 	newest, err := revision.Select(x, d, p.Spec.CompositionRef.Name, all)
-	if err != nil || revision.Pinned(x, d) != "" || revision.IsManual(x, d) && x.EverComposed() {
+	if err != nil {
 		return newest, err
+	}
+	updatesManually := revision.IsManual(x, d) && x.EverComposed()
+	if revision.Pinned(x, d) != "" || updatesManually {
+		return newest, nil
 	}
 	selector, _ := revision.SelectorOf(x, d) // Select has checked it.
 	s := selection{policy: p, xr: x, all: all, selector: selector, newest: newest, record: recordOf(p, x), move: moveOf(p, x.GetUID())}
@@ -75,7 +81,8 @@ func (s selection) mustMove() bool {
 
 func (s selection) withoutMove() (*v1.CompositionRevision, error) {
 	name := s.currentName()
-	current, stable := s.all.Named(name), s.all.StableFor(s.policy, s.selector)
+	current := s.all.Named(name)
+	stable := s.all.StableFor(s.policy, s.selector)
 	switch {
 	case current == nil && s.xr.EverComposed() && revision.IsNameOf(name, s.policy.Spec.CompositionRef.Name):
 		// Any other revision could delete resources without a preview.
@@ -95,13 +102,16 @@ func (s selection) mayTake(proven, current *v1.CompositionRevision) bool {
 	if matches(s.selector, current) {
 		return isNewer(proven, current) && !s.xr.EverComposed()
 	}
-	return isNewer(proven, current) || proven != nil && proven.Name == s.newest.Name
+	isNewestMatch := proven != nil && proven.Name == s.newest.Name
+	return isNewer(proven, current) || isNewestMatch
 }
 
 // currentName returns the revision that the XR last used, or a newer one that its user has chosen.
 // The status records the former, because kubectl replace and tenants can change the reference.
 func (s selection) currentName() string {
-	if ref, last := s.xr.CompositionRevisionRef(), s.record.Name; last == "" || isNewer(s.all.Named(ref), s.all.Named(last)) {
+	ref := s.xr.CompositionRevisionRef()
+	last := s.record.Name
+	if last == "" || isNewer(s.all.Named(ref), s.all.Named(last)) {
 		return ref
 	}
 	return s.record.Name

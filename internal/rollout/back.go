@@ -12,8 +12,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/event"
 )
 
-// A retreat classifies the members that must return.
-type retreat struct {
+// A returnSurvey classifies the members that must return.
+type returnSurvey struct {
 	// cause is the reason of a return in progress, or "".
 	cause string
 	stuck []v1alpha1.RolloutFailure
@@ -28,7 +28,7 @@ func (d *decision) back() bool {
 		return m.move != nil && isReturn(m.move.Reason) && m.move.Failure == "" && !m.Paused
 	}
 	switching := count(d.all, func(m *member) bool { return isReturning(m) && m.isSwitching() })
-	r := &retreat{room: min(d.spec.MaxInFlight-switching, d.spec.MaxInFlight+maxUngated-count(d.all, isReturning))}
+	r := &returnSurvey{room: min(d.spec.MaxInFlight-switching, d.spec.MaxInFlight+maxUngated-count(d.all, isReturning))}
 	for _, m := range d.all {
 		if isReturning(m) {
 			r.cause = m.move.Reason
@@ -36,10 +36,25 @@ func (d *decision) back() bool {
 			d.sendBack(r, m)
 		}
 	}
-	return d.reportRetreat(r)
+
+	switch {
+	case r.cause == "" && !d.target().IsWithdrawn():
+		d.stuck = r.stuck
+		return false
+	case r.cause == "" && !d.Converged, r.cause == v1alpha1.ReasonPreviewing:
+		d.poll()
+		d.wait(v1alpha1.ReasonPreviewing, "Checking the XRs that have to return")
+	case r.cause == "":
+		d.reportWithdrawn(r.stuck)
+	case d.spec.Paused && r.cause != v1alpha1.ReasonAborted:
+		d.reportPaused()
+	default:
+		d.reportReturning(r.cause)
+	}
+	return true
 }
 
-func (d *decision) sendBack(r *retreat, m *member) {
+func (d *decision) sendBack(r *returnSurvey, m *member) {
 	switch to := d.origin(m); {
 	case to == nil:
 		r.stuck = append(r.stuck, m.failure(m.returns, fmt.Sprintf("revision %q no longer exists", m.Record.From)))
@@ -47,8 +62,13 @@ func (d *decision) sendBack(r *retreat, m *member) {
 		r.stuck = append(r.stuck, m.healthFailure(m.move.Failure))
 	case m.isSwitching(), d.spec.Paused && m.returns != v1alpha1.ReasonAborted:
 		r.cause = m.returns
-	case m.returns != v1alpha1.ReasonRolledBack || d.mayRollBack(r, m, to.Name): // An abort must work while functions fail.
-		if r.cause = m.returns; r.room > 0 {
+	default:
+		// Only an automatic rollback needs a preview. An abort must work while functions fail.
+		if m.returns == v1alpha1.ReasonRolledBack && !d.mayRollBack(r, m, to.Name) {
+			return
+		}
+		r.cause = m.returns
+		if r.room > 0 {
 			r.room--
 			d.addMove(m, to.Name, m.returns)
 		}
@@ -64,7 +84,7 @@ func (d *decision) origin(m *member) *v1.CompositionRevision {
 }
 
 // mayRollBack previews a return that no user has asked for.
-func (d *decision) mayRollBack(r *retreat, m *member, revision string) bool {
+func (d *decision) mayRollBack(r *returnSurvey, m *member, revision string) bool {
 	subject := Subject{m.UID, revision}
 	switch preview := d.Previews[subject]; preview.Verdict {
 	case Unknown:
@@ -87,32 +107,22 @@ func (d *decision) mayRollBack(r *retreat, m *member, revision string) bool {
 	return false
 }
 
-func (d *decision) reportRetreat(r *retreat) bool {
-	switch {
-	case r.cause == "" && !d.target().IsWithdrawn():
-		d.stuck = r.stuck
-		return false
-	case r.cause == "" && !d.Converged, r.cause == v1alpha1.ReasonPreviewing:
-		d.hasElapsed(d.now, pollDelay)
-		d.wait(v1alpha1.ReasonPreviewing, "Checking the XRs that have to return")
-	case r.cause == "":
-		d.reportWithdrawn(r.stuck)
-	case d.spec.Paused && r.cause != v1alpha1.ReasonAborted:
-		d.reportPaused()
-	default:
-		d.reportReturning(r.cause)
-	}
-	return true
-}
-
 func (d *decision) reportWithdrawn(stuck []v1alpha1.RolloutFailure) {
 	s := d.status
-	s.SoakStartedAt, s.Skipped, s.Deletions = nil, first(stuck, maxListed), nil // No XR can move, so no halt has to stay.
-	s.Deletions, s.Skipping = d.listDeletions(), 0
-	what, remedy, retry := "has failed", ", or run "+d.command("abort"), "run "+d.command("resume")
+	s.SoakStartedAt = nil
+	s.Skipped = first(stuck, maxListed)
+	s.Deletions = nil // No XR can move, so listDeletions need not keep the entries that halted.
+	s.Deletions = d.listDeletions()
+	s.Skipping = 0
+	what := "has failed"
+	remedy := ", or run " + d.command("abort")
+	retry := "run " + d.command("resume")
 	if d.Policy.IsAborted() {
-		what, remedy, retry = "was aborted", "", "remove spec.abort"
-		s.Failed, s.Failures = 0, nil
+		what = "was aborted"
+		remedy = ""
+		retry = "remove spec.abort"
+		s.Failed = 0
+		s.Failures = nil
 	}
 	if len(stuck) > 0 {
 		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonCannotReturn, "Revision %q %s, and XR %s cannot return: %s. Fix or revert the Composition%s",

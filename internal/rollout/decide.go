@@ -130,9 +130,13 @@ func (d *decision) decide() {
 	if d.Predecessor != nil {
 		own := d.status.ObservedStatus
 		*d.status = inheritance(&d.Predecessor.Status)
-		d.status.ObservedStatus, d.status.LastHandledReconcileAt = own, d.resumeToken()
-	} else if d.loadMembers(); isChecked {
-		d.chooseTarget() // also for an invalid policy, because new XRs need the stable revision
+		d.status.ObservedStatus = own
+		d.status.LastHandledReconcileAt = d.resumeToken()
+	} else {
+		d.loadMembers()
+		if isChecked {
+			d.chooseTarget() // also for an invalid policy, because new XRs need the stable revision
+		}
 	}
 	switch reason := d.Problem.Reason; {
 	case reason == commonv1.ReasonInvalidPolicy, reason == v1alpha1.ReasonConflictingPolicy:
@@ -148,7 +152,8 @@ func (d *decision) decide() {
 }
 
 func (d *decision) advance() {
-	if d.route(); d.isOnlyRelabel() {
+	d.route()
+	if d.isOnlyRelabel() {
 		d.prove()
 		d.route()
 	}
@@ -167,25 +172,34 @@ func (d *decision) advance() {
 func (d *decision) loadMembers() {
 	for i := range d.Members {
 		m := &member{Member: &d.Members[i], selected: d.Revisions.SelectedBy(&d.Members[i])}
-		m.content, m.excluded = cmp.Or(d.contentOf(m.Revision), m.Record.Content, m.Revision), d.Policy.Excludes(m.Tenant)
+		m.content = cmp.Or(d.contentOf(m.Revision), m.Record.Content, m.Revision)
+		m.excluded = d.Policy.Excludes(m.Tenant)
 		m.wanted = cmp.Or(d.contentOf(m.selected), m.content)
 		preview := d.Previews[Subject{m.UID, m.selected}]
 		m.differs = m.Revision != m.selected && d.isConclusive(m, preview) && preview.Verdict != Unchanged && preview.Verdict != Broken
 		// The Composition may return with the revision that it had.
-		d.plan.HoldsBack = d.plan.HoldsBack || m.isBehind() || m.awaitsRelabel() || d.Newest == nil && (d.status.Behind > 0 || d.Problem.Reason == "")
+		mayBeBehind := d.status.Behind > 0 || d.Problem.Reason == ""
+		awaitsNewest := d.Newest == nil && mayBeBehind
+		if m.isBehind() || m.awaitsRelabel() || awaitsNewest {
+			d.plan.HoldsBack = true
+		}
 		if !m.Deleting {
-			d.all, d.members[m.UID] = append(d.all, m), m
+			d.all = append(d.all, m)
+			d.members[m.UID] = m
 		}
 	}
 }
 
-// contentOf returns the content of a revision that exists or that the status describes, or "".
+// contentOf returns the content of a revision that exists or that the status describes, or "". It
+// caches its first result for each name, so later changes to the status do not affect it.
 func (d *decision) contentOf(name string) string {
 	content, known := d.contents[name]
 	if known {
 		return content
 	}
-	switch r, listed := d.Revisions.Named(name), d.status.Unproven(name); {
+	r := d.Revisions.Named(name)
+	listed := d.status.Unproven(name)
+	switch {
 	case r != nil:
 		content = ContentOf(r)
 	case listed != nil:
@@ -201,14 +215,19 @@ func (d *decision) finalStep() int { return len(d.spec.Steps) + 1 }
 
 func (d *decision) startStep(step int) {
 	s := d.status
-	s.Step, s.StepStartedAt, s.SoakStartedAt, s.ChangedInStep, s.ConsumersPassed = step, d.timestamp(), nil, 0, false
+	s.Step = step
+	s.StepStartedAt = d.timestamp()
+	s.SoakStartedAt = nil
+	s.ChangedInStep = 0
+	s.ConsumersPassed = false
 }
 
 // approval returns the current approval, with the parts that Full implies.
 func (d *decision) approval() v1alpha1.RolloutApproval {
 	a := d.Policy.CurrentApproval()
 	if a.Full {
-		a.Step, a.AllowUnhealthy = d.finalStep(), true
+		a.Step = d.finalStep()
+		a.AllowUnhealthy = true
 	}
 	return a
 }
@@ -218,11 +237,22 @@ func (d *decision) timestamp() *metav1.MicroTime { return &metav1.MicroTime{Time
 // hasElapsed reports whether the duration has passed since start. If not, the plan wakes when it has.
 func (d *decision) hasElapsed(start time.Time, duration time.Duration) bool {
 	end := start.Add(duration)
-	if end.After(d.now) && (d.plan.WakeAt.IsZero() || end.Before(d.plan.WakeAt)) {
-		d.plan.WakeAt = end
+	if !end.After(d.now) {
+		return true
 	}
-	return !end.After(d.now)
+	d.wakeAt(end)
+	return false
 }
+
+// wakeAt requests another decision no later than the given time.
+func (d *decision) wakeAt(at time.Time) {
+	if d.plan.WakeAt.IsZero() || at.Before(d.plan.WakeAt) {
+		d.plan.WakeAt = at
+	}
+}
+
+// poll requests another decision after pollDelay.
+func (d *decision) poll() { d.wakeAt(d.now.Add(pollDelay)) }
 
 // deadline returns when the progress deadline ends, if it starts at the given time.
 func (d *decision) deadline(start time.Time) time.Time {
@@ -246,7 +276,8 @@ func (d *decision) wait(reason, message string) {
 // report sets the phase and the RolledOut condition.
 func (d *decision) report(phase v1alpha1.RolloutPhase, reason, format string, args ...any) {
 	c := commonv1.False(v1alpha1.TypeRolledOut, reason, fmt.Sprintf(format, args...))
-	if d.status.Phase = phase; phase == v1alpha1.RolloutComplete {
+	d.status.Phase = phase
+	if phase == v1alpha1.RolloutComplete {
 		c.Status = corev1.ConditionTrue
 	}
 	d.status.Awaited = nil
@@ -260,7 +291,8 @@ func (d *decision) reportAcceptance() {
 	if d.Policy.DeletionTimestamp != nil {
 		notes = append(notes, "The policy is deleted, but stays in force while XRs have yet to move. "+deletionHint(d.Policy))
 	}
-	accepted, stalled := commonv1.True(commonv1.TypeAccepted, commonv1.ReasonPolicyActive).WithMessage(strings.Join(notes, ". ")), commonv1.Condition{}
+	accepted := commonv1.True(commonv1.TypeAccepted, commonv1.ReasonPolicyActive).WithMessage(strings.Join(notes, ". "))
+	stalled := commonv1.Condition{}
 	if d.status.Phase == v1alpha1.RolloutInvalid {
 		accepted = commonv1.False(commonv1.TypeAccepted, d.Problem.Reason, d.Problem.Message)
 	}
@@ -278,7 +310,8 @@ func deletionHint(p *v1alpha1.RolloutPolicy) string {
 }
 
 func (d *decision) stamped(c commonv1.Condition) commonv1.Condition {
-	c.ObservedGeneration, c.LastTransitionTime = d.Policy.Generation, metav1.NewTime(d.now)
+	c.ObservedGeneration = d.Policy.Generation
+	c.LastTransitionTime = metav1.NewTime(d.now)
 	return c
 }
 

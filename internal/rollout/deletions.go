@@ -70,8 +70,10 @@ func (t totals) add(deletion Deletion, state string, started bool, holder v1alph
 		ResourceName: deletion.ResourceName, Kind: deletion.Kind, Effect: deletion.Effect, Protected: deletion.Protected, NeedsPrune: deletion.NeedsPrune, State: state,
 	}
 	row := cmp.Or(t.rows[key], key)
-	if row.Total++; row.Total == 1 {
-		row.Example, row.Tenant = holder, tenant
+	row.Total++
+	if row.Total == 1 {
+		row.Example = holder
+		row.Tenant = tenant
 		row.LostKeys = event.Truncate(deletion.LostKeys, maxLostKeys)
 	}
 	if started {
@@ -167,9 +169,12 @@ func describeDeletion(row v1alpha1.RolloutDeletion) string {
 	if row.Effect == v1alpha1.EffectLosesKeys {
 		return fmt.Sprintf("values or variables (%s) from %d %s of resource %q", row.LostKeys, row.Total, noun, row.ResourceName)
 	}
-	effect := map[xr.Effect]string{xr.EffectDestroys: " (destroying data)", xr.EffectOrphans: " (keeping data)"}[xr.Effect(row.Effect)]
-	if !row.Protected {
-		effect = ""
+	var effect string
+	switch {
+	case row.Protected && xr.Effect(row.Effect) == xr.EffectDestroys:
+		effect = " (destroying data)"
+	case row.Protected && xr.Effect(row.Effect) == xr.EffectOrphans:
+		effect = " (keeping data)"
 	}
 	return fmt.Sprintf("%d %s of resource %q%s", row.Total, noun, row.ResourceName, effect)
 }
@@ -177,7 +182,8 @@ func describeDeletion(row v1alpha1.RolloutDeletion) string {
 // skipsRevision reports whether the member would have used other content without the policy, on its way to
 // the revision that it selects.
 func (d *decision) skipsRevision(m *member) bool {
-	own, selected := d.Revisions.Named(m.Revision), d.Revisions.Named(m.selected)
+	own := d.Revisions.Named(m.Revision)
+	selected := d.Revisions.Named(m.selected)
 	return slices.ContainsFunc(d.Revisions, func(r v1.CompositionRevision) bool {
 		content := d.contentOf(r.Name)
 		return content != m.content && content != m.wanted && isNewer(&r, own) && isNewer(selected, &r) && matches(m.selector(), &r)

@@ -21,15 +21,23 @@ const (
 
 // forward moves the fleet toward the target revision.
 func (d *decision) forward() {
-	s, status := d.survey(), d.status
-	failures, deletions := d.listFailures(s.failures), d.listDeletions()
+	s := d.survey()
+	status := d.status
+	failures := d.listFailures(s.failures)
+	deletions := d.listDeletions()
 	halted := len(failures) > d.spec.MaxFailed || slices.ContainsFunc(deletions, halts) || d.hasFailedBefore()
-	if d.isIncomplete(s) && !(halted && d.isHaltDue(failures)) {
-		d.reportIncomplete(s, halted)
-		return
+	if d.isIncomplete(s) {
+		mustReportHalt := halted && d.isHaltDue(failures)
+		if !mustReportHalt {
+			d.reportIncomplete(s, halted)
+			return
+		}
 	}
-	status.Failed, status.Failures = len(failures), first(failures, d.spec.MaxFailed+maxListed)
-	status.Skipped, status.Deletions, status.Skipping = first(slices.Concat(s.unhealthy, s.skipped), maxListed), deletions, s.skipping
+	status.Failed = len(failures)
+	status.Failures = first(failures, d.spec.MaxFailed+maxListed)
+	status.Skipped = first(slices.Concat(s.unhealthy, s.skipped), maxListed)
+	status.Deletions = deletions
+	status.Skipping = s.skipping
 	if halted {
 		d.halt()
 	} else if !d.mustWait(s) {
@@ -40,8 +48,13 @@ func (d *decision) forward() {
 // standingFailures returns the stored failures that the spec does not excuse.
 func (d *decision) standingFailures() []v1alpha1.RolloutFailure {
 	return slices.DeleteFunc(slices.Clone(d.status.Failures), func(f v1alpha1.RolloutFailure) bool {
-		a, ofPreview := d.approval(), f.Reason == v1alpha1.ReasonPreviewFailed
-		return d.Policy.Excludes(f.Tenant) || ofPreview && a.WaivePreviews || !ofPreview && a.Full
+		switch {
+		case d.Policy.Excludes(f.Tenant):
+			return true
+		case f.Reason == v1alpha1.ReasonPreviewFailed:
+			return d.approval().WaivePreviews
+		}
+		return d.approval().Full
 	})
 }
 
@@ -59,14 +72,18 @@ func (d *decision) listFailures(current []v1alpha1.RolloutFailure) []v1alpha1.Ro
 
 func (d *decision) hasFailedBefore() bool {
 	target := d.target()
-	return target != nil && !d.approval().Full && slices.ContainsFunc(d.status.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Failed && r.Content == target.Content })
+	if target == nil || d.approval().Full {
+		return false
+	}
+	return slices.ContainsFunc(d.status.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Failed && r.Content == target.Content })
 }
 
 // isIncomplete reports whether the rollout must wait for its input. All XRs are previewed before the next
 // one moves, except those that tenants have created during the step.
 func (d *decision) isIncomplete(s *survey) bool {
 	if s.stale {
-		return !d.hasElapsed(d.now, pollDelay)
+		d.poll()
+		return true
 	}
 	return slices.ContainsFunc(s.unknown, func(m *member) bool {
 		return !d.isLate(m) || slices.ContainsFunc(d.status.Failures, func(f v1alpha1.RolloutFailure) bool { return f.RolloutXR == m.RolloutXR })
@@ -79,8 +96,10 @@ func (d *decision) isHaltDue(failures []v1alpha1.RolloutFailure) bool {
 	if d.status.Phase == v1alpha1.RolloutHalted {
 		return d.status.ObservedGeneration != d.Policy.Generation
 	}
-	return slices.ContainsFunc(failures, func(f v1alpha1.RolloutFailure) bool { return f.Reason != v1alpha1.ReasonPreviewFailed }) ||
-		d.hasElapsed(d.status.StartedAt.Add(d.GracePeriod), maxHaltDelay) && d.hasElapsed(d.Since, maxHaltDelay)
+	if slices.ContainsFunc(failures, func(f v1alpha1.RolloutFailure) bool { return f.Reason != v1alpha1.ReasonPreviewFailed }) {
+		return true
+	}
+	return d.hasElapsed(d.status.StartedAt.Add(d.GracePeriod), maxHaltDelay) && d.hasElapsed(d.Since, maxHaltDelay)
 }
 
 func (d *decision) reportIncomplete(s *survey, halted bool) {
@@ -107,11 +126,13 @@ func (d *decision) waitForPreviews() {
 
 func (d *decision) halt() {
 	s := d.status
-	switch s.SoakStartedAt = nil; {
+	s.SoakStartedAt = nil
+	switch {
 	case d.target() != nil && d.mustRollBack():
 		d.reportReturning(v1alpha1.ReasonRolledBack) // The next decision withdraws the target.
 	case s.Failed > d.spec.MaxFailed:
-		f, other := s.Failures[0], "abort"
+		f := s.Failures[0]
+		other := "abort"
 		if f.Reason == v1alpha1.ReasonPreviewFailed {
 			other = "promote --waive-previews"
 		} else if d.target() == nil {
@@ -130,7 +151,8 @@ func (d *decision) halt() {
 }
 
 func (d *decision) reportDeletions() {
-	s, list := d.status, d.describeDeletions(v1alpha1.DeletionHalts)
+	s := d.status
+	list := d.describeDeletions(v1alpha1.DeletionHalts)
 	what := fmt.Sprintf("Revision %q would delete %s, for example in XR %s", s.TargetRevision, list, s.Deletions[0].Example.Key())
 	if i := slices.IndexFunc(s.Deletions, func(row v1alpha1.RolloutDeletion) bool { return halts(row) && row.Started > 0 }); i >= 0 {
 		what = fmt.Sprintf("During a trial of revision %q, XRs such as %s stopped desiring %s", s.TargetRevision, s.Deletions[i].Example.Key(), list)
@@ -147,8 +169,9 @@ func (d *decision) mustWait(s *survey) bool {
 	if len(s.failures)+len(s.lapsed) > d.spec.MaxFailed {
 		s.suspects = append(s.suspects, s.lapsed...)
 	}
+	isUnfinished := d.target() != nil || len(s.candidates)+len(s.unchanged)+len(s.last) > 0
 	switch {
-	case d.spec.Paused && (d.target() != nil || len(s.candidates)+len(s.unchanged)+len(s.last) > 0):
+	case d.spec.Paused && isUnfinished:
 		d.reportPaused()
 	case len(s.suspects) > 0:
 		d.reportAwaited(s.suspects[0], v1alpha1.ReasonWaitingForHealth)
@@ -159,7 +182,8 @@ func (d *decision) mustWait(s *survey) bool {
 }
 
 func (d *decision) reportAwaited(m *member, reason string) {
-	wait, until := m.wait, ""
+	wait := m.wait
+	until := ""
 	if wait.For == "" {
 		wait.For = "XR " + m.Key() + " to pass"
 	}

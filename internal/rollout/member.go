@@ -47,14 +47,20 @@ type Standing struct {
 
 // StandingOf decodes the status of an XR of any scope.
 func StandingOf(x xr.XR) Standing {
-	healthy, records := conditionOf(x, commonv1.TypeHealthy), x.Records()
+	healthy := conditionOf(x, commonv1.TypeHealthy)
+	records := x.Records()
 	s := Standing{
 		Unhealthy: healthy.Status != corev1.ConditionTrue, HealthLostAt: records.HealthLostAt.Time, Deletions: records.Deletions, Cause: healthy.Message,
 		Paused: x.Paused() || healthy.Reason == commonv1.ReasonReconcilePaused, Deleting: x.IsDeleting(), Tenant: v1.TenantOf(x),
 	}
 	// A switch of revisions changes the generation, so a condition from before it never counts.
 	if healthy.ObservedGeneration == x.GetGeneration() {
-		s.Health = map[corev1.ConditionStatus]Health{corev1.ConditionTrue: Healthy, corev1.ConditionFalse: Failing}[healthy.Status]
+		if healthy.Status == corev1.ConditionTrue {
+			s.Health = Healthy
+		}
+		if healthy.Status == corev1.ConditionFalse {
+			s.Health = Failing
+		}
 	}
 	return s
 }
@@ -91,7 +97,8 @@ type Member struct {
 // MemberOf returns false for an XR that the policy does not govern: it uses another Composition, has
 // the Manual update policy, or has no revision yet.
 func MemberOf(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefinition) (Member, bool) {
-	record, composition := recordOf(p, x), p.Spec.CompositionRef.Name
+	record := recordOf(p, x)
+	composition := p.Spec.CompositionRef.Name
 	m := Member{
 		RolloutXR: v1alpha1.RolloutXR{Namespace: x.GetNamespace(), Name: x.GetName()}, Standing: StandingOf(x),
 		UID: x.GetUID(), Generation: x.GetGeneration(), Created: x.GetCreationTimestamp().Time,
@@ -100,8 +107,12 @@ func MemberOf(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefinit
 	}
 	// An XR has no Composition from kubectl replace until its next reconcile.
 	named := revision.NamedComposition(x, d)
-	uses := named == composition || named == "" && revision.IsNameOf(record.Name, composition)
-	hasRevision := record.Name != "" || m.Reference != "" && x.EverComposed()
+	usedBeforeReplace := named == "" && revision.IsNameOf(record.Name, composition)
+	uses := named == composition || usedBeforeReplace
+	hasRevision := record.Name != ""
+	if !hasRevision {
+		hasRevision = m.Reference != "" && x.EverComposed()
+	}
 	return m, uses && hasRevision && !revision.IsManual(x, d)
 }
 

@@ -14,13 +14,16 @@ func (d *decision) reviewMoves() {
 	for _, move := range d.status.Moves {
 		m := d.members[move.UID]
 		// Otherwise each tenant that pauses, pins or deletes a broken XR would pass the revision on to the next.
-		if (m == nil || m.Paused) && move.FailingSince != nil && move.Suspect {
+		hasLeft := m == nil || m.Paused
+		if hasLeft && move.FailingSince != nil && move.Suspect {
 			fail(&move, v1alpha1.ReasonUnhealthy, move.Consumer == nil)
 		}
 		switch {
 		case m != nil:
-			if m.move = &move; d.hasEnded(m) {
-				m.move, m.trial = nil, trial{}
+			m.move = &move
+			if ended := d.advanceMove(m); ended {
+				m.move = nil
+				m.trial = trial{}
 			}
 		case move.Failure != "" && d.target() != nil && move.Content == d.target().Content && !d.approval().Full:
 			d.departed = append(d.departed, move)
@@ -28,27 +31,37 @@ func (d *decision) reviewMoves() {
 	}
 }
 
-func (d *decision) hasEnded(m *member) bool {
+// advanceMove updates the member's move and its trial, and reports whether the move has ended.
+func (d *decision) advanceMove(m *member) (ended bool) {
 	move := m.move
 	if m.Revision != move.Revision {
-		return d.isVoid(m)
+		return d.neverArrives(m)
 	}
-	if move.ArrivedAt = cmp.Or(move.ArrivedAt, d.timestamp()); !d.hasTrial(m, move.Reason) {
+	move.ArrivedAt = cmp.Or(move.ArrivedAt, d.timestamp())
+	if !d.hasTrial(m, move.Reason) {
 		return true
 	}
-	if d.observe(m); m.Paused || m.openMove() == nil {
+	d.observe(m)
+	if m.Paused || m.openMove() == nil {
 		// The XR has not passed, which matters if it is resumed or its revision becomes the target again.
-		move.HealthySince, move.SettledAt, move.WaitingSince = nil, nil, nil
+		move.HealthySince = nil
+		move.SettledAt = nil
+		move.WaitingSince = nil
 		return false
 	}
 	return !m.Stale && d.Converged && d.passes(m)
 }
 
-// isVoid reports whether a member that does not use the revision of its move never will.
-func (d *decision) isVoid(m *member) bool {
+// neverArrives reports whether a member that does not use the revision of its move never will.
+func (d *decision) neverArrives(m *member) bool {
 	move := m.move
-	isWanted := move.Reason == m.returns || m.openMove() != nil && move.Revision == m.selected
-	if move.ArrivedAt != nil || m.Reference != move.Revision && (m.Paused || !isWanted) {
+	if move.ArrivedAt != nil {
+		return true // The XR has used the revision, and has left it again.
+	}
+	leadsToSelected := m.openMove() != nil && move.Revision == m.selected
+	isWanted := move.Reason == m.returns || leadsToSelected
+	mayStillSwitch := !m.Paused && isWanted
+	if m.Reference != move.Revision && !mayStillSwitch {
 		return true
 	}
 	d.awaitInTime(m, "XR "+m.Key()+" to switch to the revision")
@@ -57,11 +70,13 @@ func (d *decision) isVoid(m *member) bool {
 
 // fail blames the revision only if the XR is worse off than before its move.
 func fail(move *v1alpha1.RolloutMove, reason string, own bool) {
-	if move.Reason == v1alpha1.ReasonAlreadyFailing || move.Reason == v1alpha1.ReasonAlreadyPending && move.FailingSince == nil {
+	stillPending := move.Reason == v1alpha1.ReasonAlreadyPending && move.FailingSince == nil
+	if move.Reason == v1alpha1.ReasonAlreadyFailing || stillPending {
 		reason = v1alpha1.ReasonNotRecovered
 	}
 	if move.Failure == "" {
-		move.Failure, move.OwnFailure = reason, own && !move.AfterTrial
+		move.Failure = reason
+		move.OwnFailure = own && !move.AfterTrial
 	}
 }
 
@@ -97,22 +112,27 @@ func (d *decision) move(m *member, reason string) {
 	subject := Subject{m.UID, m.selected}
 	switch preview := d.Previews[subject]; {
 	case m.isSwitching():
+		// The earlier move has to arrive first.
 	case m.Stale && isChange(reason):
-		d.hasElapsed(d.now, pollDelay)
+		d.poll()
 	case !preview.Fresh || preview.Verdict == Unknown:
 		d.plan.Previews = append(d.plan.Previews, subject)
 	default:
-		suspect, recovering := d.isBroken(m), m.verdict() == Failing
+		suspect := d.isBroken(m)
+		recovering := m.verdict() == Failing
 		earlier := m.move
 		d.addMove(m, m.selected, reason)
-		if m.move.Suspect, m.move.Recovering = suspect, recovering; d.hasTrial(m, reason) {
+		m.move.Suspect = suspect
+		m.move.Recovering = recovering
+		if d.hasTrial(m, reason) {
 			m.move.WithConsumers = !d.status.ConsumersPassed
 		}
 		if earlier != nil && !earlier.AfterTrial && m.moved {
 			m.move.TrialStartedAt = earlier.TrialStartedAt
 		}
 		if m.isInFlight() {
-			d.status.ChangedInStep, d.status.SoakStartedAt = d.status.ChangedInStep+1, nil
+			d.status.ChangedInStep++
+			d.status.SoakStartedAt = nil
 		}
 	}
 }
@@ -127,12 +147,14 @@ func (d *decision) addMove(m *member, revision, reason string) {
 		From: m.Revision, LeftAt: *d.timestamp(), StartedAt: *d.timestamp(), TrialStartedAt: *d.timestamp(), WaitingSince: d.timestamp(),
 	}
 	if m.moved {
-		m.move.From, m.move.LeftAt = m.Record.From, m.Record.LeftAt
+		m.move.From = m.Record.From
+		m.move.LeftAt = m.Record.LeftAt
 	}
 }
 
 func (d *decision) storeMoves() {
-	d.status.Moves, d.status.InFlight = d.departed, count(d.fleet, (*member).isInFlight)
+	d.status.Moves = d.departed
+	d.status.InFlight = count(d.fleet, (*member).isInFlight)
 	for _, m := range d.all {
 		if m.move != nil {
 			d.status.Moves = append(d.status.Moves, *m.move)

@@ -58,7 +58,8 @@ func ContentOf(r *v1.CompositionRevision) string {
 	if r == nil {
 		return ""
 	}
-	spec, interpreted := r.Spec, map[string]string{}
+	spec := r.Spec
+	interpreted := map[string]string{}
 	for key, value := range r.Annotations {
 		if strings.HasPrefix(key, v1alpha1.GroupVersion.Group+"/") {
 			interpreted[key] = value
@@ -79,7 +80,10 @@ func (all Revisions) newest(accept func(*v1.CompositionRevision) bool) (found *v
 
 // isNewer reports whether a follows b. nil precedes every revision.
 func isNewer(a, b *v1.CompositionRevision) bool {
-	return a != nil && (b == nil || revision.CompareAge(*a, *b) > 0)
+	if a == nil {
+		return false
+	}
+	return b == nil || revision.CompareAge(*a, *b) > 0
 }
 
 func matches(selector labels.Selector, r *v1.CompositionRevision) bool {

@@ -46,10 +46,12 @@ func (d *decision) runStep(fleet *survey) bool {
 	case d.moveCandidates(s, fleet):
 		d.reportMoving()
 	case !d.hasNoUnhealthy(fleet):
+		// hasNoUnhealthy has reported the wait.
 	case s.MovesXRs() && !s.trusted:
 		d.awaitEvidence(v1alpha1.ReasonNoCanary, "has no canary, because "+d.whyNoCanary(s), fleet)
 	default:
-		return s.MovesXRs() && s.passed+d.status.ChangedInStep == 0 || d.soak(s)
+		hasNothingToSoak := s.MovesXRs() && s.passed+d.status.ChangedInStep == 0
+		return hasNothingToSoak || d.soak(s)
 	}
 	return false
 }
@@ -67,12 +69,18 @@ func (d *decision) lacksApproval(last int) bool {
 // changesNothing reports whether the target needs neither a canary nor a soak. It must change and fail no
 // XR, and must work for one if there is any.
 func (d *decision) changesNothing(s *survey) bool {
-	changed := func(m *member) bool { return m.isInFlight() || m.moved && isChange(m.Record.Reason) }
-	works := func(m *member) bool {
-		return m.isMoving() || !m.isBehind() && (m.Health == Healthy || m.Record.Reason == v1alpha1.ReasonUnchanged)
+	changed := func(m *member) bool { return m.isInFlight() || m.movedWithChange() }
+	if len(s.candidates)+len(s.unknown)+len(s.failures)+d.status.ChangedInStep+count(d.fleet, changed) != 0 {
+		return false
 	}
-	return len(s.candidates)+len(s.unknown)+len(s.failures)+d.status.ChangedInStep+count(d.fleet, changed) == 0 &&
-		(len(d.fleet) == 0 || len(s.unchanged)+count(d.fleet, works) > 0)
+	works := func(m *member) bool {
+		if m.isMoving() {
+			return true
+		}
+		isUnharmed := m.Health == Healthy || m.Record.Reason == v1alpha1.ReasonUnchanged
+		return !m.isBehind() && isUnharmed
+	}
+	return len(d.fleet) == 0 || len(s.unchanged)+count(d.fleet, works) > 0
 }
 
 // hasNoUnhealthy keeps the final step open while the revision has not been seen to work for some XRs.
@@ -98,7 +106,8 @@ func (d *decision) whyNoCanary(s *step) string {
 func (d *decision) soak(s *step) bool {
 	start := cmp.Or(d.status.SoakStartedAt, d.timestamp())
 	passed := slices.DeleteFunc(slices.Clone(d.fleet), func(m *member) bool { return !s.matches(m) || !d.hasPassed(m) })
-	switch d.status.SoakStartedAt = start; {
+	d.status.SoakStartedAt = start
+	switch {
 	case !d.hasElapsed(start.Time, s.Soak.Duration):
 		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonSoaking, "Step %d of %d soaks revision %q until %s",
 			d.status.Step, d.finalStep(), d.status.TargetRevision, start.Add(s.Soak.Duration).UTC().Format(time.RFC3339))
@@ -111,24 +120,39 @@ func (d *decision) soak(s *step) bool {
 }
 
 func (d *decision) currentStep() *step {
-	s, approval := &step{RolloutStep: v1alpha1.RolloutStep{Percent: 100}}, d.approval()
+	s := &step{RolloutStep: v1alpha1.RolloutStep{Percent: 100}}
+	approval := d.approval()
 	if d.status.Step < d.finalStep() {
 		s.RolloutStep = d.spec.Steps[d.status.Step-1]
 	}
-	own, namespace := selectorOf(s.Selector), selectorOf(s.NamespaceSelector)
+	own := selectorOf(s.Selector)
+	namespace := selectorOf(s.NamespaceSelector)
 	s.matches = func(m *member) bool {
+		if m.Paused || m.excluded || !own.Matches(m.Labels) {
+			return false
+		}
+		if s.NamespaceSelector == nil {
+			return true
+		}
 		set, exists := d.Namespaces[m.Tenant]
-		return !m.Paused && !m.excluded && own.Matches(m.Labels) && (s.NamespaceSelector == nil || exists && namespace.Matches(set))
+		return exists && namespace.Matches(set)
 	}
 	matching := slices.DeleteFunc(slices.Clone(d.fleet), func(m *member) bool { return !s.matches(m) })
-	s.matching, s.inFlight, s.passed = len(matching), count(matching, (*member).isInFlight), count(matching, d.hasPassed)
+	s.matching = len(matching)
+	s.inFlight = count(matching, (*member).isInFlight)
+	s.passed = count(matching, d.hasPassed)
 	s.waived = count(matching, (*member).hasChanged) - s.passed
-	s.trusted = s.passed > 0 || approval.Step >= d.status.Step || d.target() == nil || approval.AllowUnhealthy && d.status.Step == d.finalStep()
+	mayFinishUnhealthy := approval.AllowUnhealthy && d.status.Step == d.finalStep()
+	s.trusted = s.passed > 0 || approval.Step >= d.status.Step || d.target() == nil || mayFinishUnhealthy
 	return s
 }
 
+// movedWithChange reports whether the XR's last move, to a revision that is still unproven, changed it.
+func (m *member) movedWithChange() bool { return m.moved && isChange(m.Record.Reason) }
+
+// hasChanged reports whether such a move has ended, and the XR has the content that it selects.
 func (m *member) hasChanged() bool {
-	return m.moved && m.move == nil && !m.isBehind() && isChange(m.Record.Reason)
+	return m.movedWithChange() && m.move == nil && !m.isBehind()
 }
 
 func (d *decision) hasPassed(m *member) bool { return m.hasChanged() && d.hasTrial(m, m.Record.Reason) }
@@ -146,7 +170,8 @@ func selectorOf(s *metav1.LabelSelector) labels.Selector {
 func (d *decision) moveCandidates(s *step, fleet *survey) bool {
 	inFlight := count(d.fleet, (*member).isInFlight)
 	// A step that soaks moves no more XRs, so tenants cannot prolong it by creating or labeling them.
-	if !s.MovesXRs() || d.status.SoakStartedAt != nil && s.trusted {
+	isSoaking := d.status.SoakStartedAt != nil && s.trusted
+	if !s.MovesXRs() || isSoaking {
 		return inFlight > 0
 	}
 	next := d.pick(s, fleet, inFlight)
@@ -200,11 +225,15 @@ func (d *decision) isLate(m *member) bool {
 func (d *decision) rank(s *step, candidates []*member) (broken, healthy, unhealthy []*member) {
 	for _, moved := range []bool{true, false} {
 		for _, m := range candidates {
+			if m.moved != moved {
+				continue
+			}
+			isNeededAsCanary := !s.trusted && m.Health == Healthy
 			switch {
-			case m.moved != moved:
 			case d.isBroken(m):
 				broken = append(broken, m)
-			case !s.matches(m), d.isLate(m) && (s.trusted || m.Health != Healthy):
+			case !s.matches(m), d.isLate(m) && !isNeededAsCanary:
+				// The XR does not move in this step.
 			case m.Health == Healthy:
 				healthy = append(healthy, m)
 			default:
@@ -223,7 +252,11 @@ func (d *decision) describeStep() string {
 func (d *decision) awaitEvidence(reason, lack string, fleet *survey) {
 	state := d.describeStep() + " " + lack
 	if len(fleet.unhealthy) > 0 {
-		f := fleet.unhealthy[max(0, slices.IndexFunc(fleet.unhealthy, func(f v1alpha1.RolloutFailure) bool { return f.Reason == v1alpha1.ReasonNotRecovered }))]
+		f := fleet.unhealthy[0]
+		isUnrecovered := func(f v1alpha1.RolloutFailure) bool { return f.Reason == v1alpha1.ReasonNotRecovered }
+		if i := slices.IndexFunc(fleet.unhealthy, isUnrecovered); i >= 0 {
+			f = fleet.unhealthy[i]
+		}
 		state = fmt.Sprintf("XR %s is not healthy: %s: %s. %s", f.Key(), f.Reason, strings.TrimSuffix(f.Message, "."), state)
 	}
 	d.awaitApproval(reason, state, fmt.Sprintf("Fix that cause, or fix or revert the Composition. %s goes on without that evidence, and risks breaking the XRs that have yet to move (%d)",

@@ -62,14 +62,18 @@ func (d *decision) addFailure(s *survey, f v1alpha1.RolloutFailure) {
 	case d.Policy.Excludes(f.Tenant):
 		s.skipped = append(s.skipped, f)
 	case f.Reason == v1alpha1.ReasonNotRecovered:
-		s.unhealthy, s.unrecovered = append(s.unhealthy, f), true
+		s.unhealthy = append(s.unhealthy, f)
+		s.unrecovered = true
 	default:
 		s.failures = append(s.failures, f)
 	}
 }
 
 func (d *decision) surveyMoving(s *survey, m *member) {
-	switch s.stale = s.stale || m.Stale && !m.excluded; {
+	if m.Stale && !m.excluded {
+		s.stale = true
+	}
+	switch {
 	case m.move.Failure == v1alpha1.ReasonNotRecovered && m.move.HealthySince != nil && m.move.SettledAt == nil:
 		s.suspects = append(s.suspects, m) // It has recovered after all.
 	case m.move.Failure != "":
@@ -78,17 +82,22 @@ func (d *decision) surveyMoving(s *survey, m *member) {
 		d.addFailure(s, f)
 		d.surveyRelabel(s, m)
 	case m.Paused:
-		if s.abandoned++; s.abandoned > maxReplacements+d.spec.MaxInFlight {
+		s.abandoned++
+		if s.abandoned > maxReplacements+d.spec.MaxInFlight {
 			d.addFailure(s, m.failure(v1alpha1.ReasonUnhealthy, "like several others, it was paused before it had passed"))
 		}
-	case m.isInFlight() && (m.move.Suspect || slices.ContainsFunc(m.deletions, isUnapproved)):
-		s.suspects = append(s.suspects, m)
+	case m.isInFlight():
+		if m.move.Suspect || slices.ContainsFunc(m.deletions, isUnapproved) {
+			s.suspects = append(s.suspects, m)
+		}
 	}
 }
 
 func (d *decision) surveyAbsent(s *survey, m *member) {
+	if !m.isBehind() {
+		return
+	}
 	switch selected := d.status.Unproven(m.selected); {
-	case !m.isBehind():
 	case m.Paused:
 		s.skipped = append(s.skipped, m.failure(v1alpha1.ReasonRolloutPaused, "the XR is paused"))
 	case !d.mayUseSelected(m):
@@ -108,6 +117,7 @@ func (d *decision) surveyRelabel(s *survey, m *member) {
 	case !known && !m.excluded:
 		s.unknown = append(s.unknown, m)
 	case !known, d.target() != nil:
+		// The switch waits for the preview, and for the end of the rollout.
 	case m.excluded:
 		s.last = append(s.last, m)
 	default:
@@ -117,8 +127,10 @@ func (d *decision) surveyRelabel(s *survey, m *member) {
 
 // surveyUpdated checks that an XR on the target stays healthy until the rollout is complete.
 func (d *decision) surveyUpdated(s *survey, m *member) {
+	if m.excluded || d.target() == nil {
+		return
+	}
 	switch {
-	case m.excluded, d.target() == nil:
 	case m.Stale || !d.Converged:
 		s.stale = true
 	case !d.hasPassed(m):
@@ -135,7 +147,8 @@ func (d *decision) surveyUpdated(s *survey, m *member) {
 // surveyLapsed gives the member the settling time before it stops any move, because every update lapses.
 func (d *decision) surveyLapsed(s *survey, m *member) {
 	end := d.deadline(m.HealthLostAt)
-	switch m.await(m.describeHealth("become healthy"), end); {
+	m.await(m.describeHealth("become healthy"), end)
+	switch {
 	case d.hasElapsed(end, 0):
 		s.failures = append(s.failures, m.healthFailure(v1alpha1.ReasonDeadlineExceeded))
 	case d.hasElapsed(m.HealthLostAt, d.settlingTime()):
@@ -154,21 +167,26 @@ func (d *decision) reopen(s *survey, m *member) {
 	default:
 		d.addMove(m, m.Revision, v1alpha1.ReasonCanary)
 		m.move.AfterTrial = true
-		d.hasEnded(m)
+		d.advanceMove(m)
 		d.surveyMoving(s, m)
 	}
 }
 
 func (d *decision) surveyOutdated(s *survey, m *member) {
 	preview := d.previewOf(m)
-	if preview.Verdict == Unknown && !m.excluded {
-		s.unknown = append(s.unknown, m)
+	if preview.Verdict == Unknown {
+		if !m.excluded {
+			s.unknown = append(s.unknown, m)
+		}
+		return
+	}
+	if d.isBlocked(s, m, preview) {
+		return
 	}
 	switch {
-	case preview.Verdict == Unknown, d.isBlocked(s, m, preview):
 	case m.excluded:
 		s.last = append(s.last, m)
-	case preview.Verdict == Unchanged && !(m.moved && isChange(m.Record.Reason)): // It still differs from the stable revision.
+	case preview.Verdict == Unchanged && !m.movedWithChange(): // A changed XR still differs from the stable revision.
 		s.unchanged = append(s.unchanged, m)
 	default:
 		s.candidates = append(s.candidates, m)
@@ -191,8 +209,15 @@ func (d *decision) previewOf(m *member) Preview {
 // isConclusive accepts a preview that would halt the rollout or bypass its steps only if it began after the
 // other parts of the release had time to arrive. Until then, those parts can also pass for a change by a new label.
 func (d *decision) isConclusive(m *member, preview Preview) bool {
-	isChanging := m.content != m.wanted && (preview.Verdict == Changes || preview.Verdict == Deletes && !d.needsApproval(preview))
-	return preview.Verdict != Unknown && (isChanging || !preview.At.Before(timeOf(d.status.StartedAt).Add(d.GracePeriod)))
+	if preview.Verdict == Unknown {
+		return false
+	}
+	deletionsApproved := preview.Verdict == Deletes && !d.needsApproval(preview)
+	followsSteps := preview.Verdict == Changes || deletionsApproved
+	if m.content != m.wanted && followsSteps {
+		return true
+	}
+	return !preview.At.Before(timeOf(d.status.StartedAt).Add(d.GracePeriod))
 }
 
 // isBlocked reports whether its preview keeps the member from moving. That halts the rollout, unless the
@@ -200,7 +225,8 @@ func (d *decision) isConclusive(m *member, preview Preview) bool {
 func (d *decision) isBlocked(s *survey, m *member, preview Preview) bool {
 	alone := m.excluded || d.target() == nil
 	if preview.Verdict < Fails {
-		return d.wouldDelete(s, m, preview, alone || preview.StableDeletes && !m.moved && matches(m.selector(), d.Revisions.Named(d.status.StableRevision)))
+		isDueToStable := preview.StableDeletes && !m.moved && matches(m.selector(), d.Revisions.Named(d.status.StableRevision))
+		return d.wouldDelete(s, m, preview, alone || isDueToStable)
 	}
 	switch f := m.failure(v1alpha1.ReasonPreviewFailed, preview.Message); {
 	case d.approval().WaivePreviews:
@@ -215,10 +241,14 @@ func (d *decision) isBlocked(s *survey, m *member, preview Preview) bool {
 	return true
 }
 
+// wouldDelete counts the preview's deletions, and reports whether they lack an approval. If alone is
+// true, they block only the member, and do not halt the rollout.
 func (d *decision) wouldDelete(s *survey, m *member, preview Preview, alone bool) bool {
-	state, blocked := v1alpha1.DeletionHalts, d.needsApproval(preview)
+	state := v1alpha1.DeletionHalts
+	blocked := d.needsApproval(preview)
 	if alone && blocked {
-		state, s.skipped = v1alpha1.DeletionUnapproved, append(s.skipped, m.failure(v1alpha1.ReasonWouldDelete, "its deletions are not approved"))
+		state = v1alpha1.DeletionUnapproved
+		s.skipped = append(s.skipped, m.failure(v1alpha1.ReasonWouldDelete, "its deletions are not approved"))
 	}
 	if len(preview.Deletions) > 0 && d.skipsRevision(m) {
 		s.skipping++
@@ -229,9 +259,14 @@ func (d *decision) wouldDelete(s *survey, m *member, preview Preview, alone bool
 
 // isBroken reports whether the member, or its unfinished trial, has gone wrong on an earlier target.
 func (d *decision) isBroken(m *member) bool {
+	if !m.moved {
+		return false
+	}
 	reason := m.Record.Reason
-	wasBetter := reason == v1alpha1.ReasonCanary || reason == v1alpha1.ReasonAlreadyPending && m.move != nil && m.move.FailingSince != nil
-	return m.moved && (wasBetter && m.verdict() != Healthy || slices.ContainsFunc(m.deletions, isUnapproved))
+	beganToFail := reason == v1alpha1.ReasonAlreadyPending && m.move != nil && m.move.FailingSince != nil
+	wasBetter := reason == v1alpha1.ReasonCanary || beganToFail
+	isWorse := wasBetter && m.verdict() != Healthy
+	return isWorse || slices.ContainsFunc(m.deletions, isUnapproved)
 }
 
 func (m *member) failure(reason, message string) v1alpha1.RolloutFailure {
@@ -239,12 +274,13 @@ func (m *member) failure(reason, message string) v1alpha1.RolloutFailure {
 }
 
 func (m *member) healthFailure(reason string) v1alpha1.RolloutFailure {
-	switch c := m.culprit(); {
+	switch c := m.worseConsumer(); {
 	case m.isSwitching():
 		return m.failure(reason, "it has not switched to the revision; check its Synced condition")
 	case c != nil:
 		f := m.failure(reason, fmt.Sprintf("its consumer %s %s is not healthy: %s", c.XR.Kind, c.XR.Key(), c.Cause))
-		f.Consumer, f.Tenant = new(c.XR), c.Tenant
+		f.Consumer = new(c.XR)
+		f.Tenant = c.Tenant
 		return f
 	}
 	return m.failure(reason, cmp.Or(m.Cause, "it is healthy, but its trial waits for "+cmp.Or(m.wait.For, "a retry")))

@@ -27,17 +27,20 @@ func (d *decision) target() *v1alpha1.RolloutRevision {
 // chooseTarget updates the stable, unproven and target revisions, and starts a rollout if one is due.
 func (d *decision) chooseTarget() {
 	s := d.status
-	wasStable, wasWithdrawn := s.IsTargetStable(), d.target().IsWithdrawn()
+	wasStable := s.IsTargetStable()
+	wasWithdrawn := d.target().IsWithdrawn()
 	wasQueued := d.target() != nil && d.target().State == v1alpha1.RevisionQueued
-	d.contentOf(s.TargetRevision) // while the status still describes it
+	d.contentOf(s.TargetRevision) // Cache the content while the status still describes the target.
 	published := s.ObservedRevision != d.Newest.Spec.Revision
 	d.updateStable()
 	d.listRevisions()
 	d.resume()
 	d.updateStates(published)
 
-	next, steps := d.nextTarget(), hashOf(d.spec.Steps)
-	isStable, isWithdrawn := next == s.StableRevision, s.Unproven(next).IsWithdrawn()
+	next := d.nextTarget()
+	steps := hashOf(d.spec.Steps)
+	isStable := next == s.StableRevision
+	isWithdrawn := s.Unproven(next).IsWithdrawn()
 	switch {
 	// A queued revision that becomes the newest one concerns other XRs.
 	case s.ID == "", wasStable != isStable, wasQueued && next == d.Newest.Name, !d.isSameRelease(s.TargetRevision, next):
@@ -50,21 +53,26 @@ func (d *decision) chooseTarget() {
 	case isWithdrawn && !wasWithdrawn:
 		s.Deletions = nil
 	}
-	s.TargetRevision, s.StepsHash = next, steps
+	s.TargetRevision = next
+	s.StepsHash = steps
 	d.forgetRevisions()
 }
 
 // isSameRelease reports whether two revisions differ only in metadata that no XR selects by. A chart changes
 // a label in each release, including the one that commits an approval.
 func (d *decision) isSameRelease(older, newer string) bool {
-	a, b := d.Revisions.Named(older), d.Revisions.Named(newer)
+	if older == newer {
+		return true
+	}
+	a := d.Revisions.Named(older)
+	b := d.Revisions.Named(newer)
 	differs := func(m *member) bool {
 		if a == nil { // Its labels are unknown.
 			return len(m.Selector) > 0 && m.selected == newer && m.isBehind()
 		}
 		return matches(m.selector(), a) != matches(m.selector(), b)
 	}
-	return older == newer || d.contentOf(older) == d.contentOf(newer) && !slices.ContainsFunc(d.all, differs)
+	return d.contentOf(older) == d.contentOf(newer) && !slices.ContainsFunc(d.all, differs)
 }
 
 func (d *decision) updateStable() {
@@ -92,7 +100,10 @@ func (d *decision) mayChangeByRelabel(m *member) bool {
 	if m.content != m.wanted || m.Paused || m.excluded {
 		return false
 	}
-	return m.differs || m.moved && isChange(m.Record.Reason) || m.awaitsRelabel() && !d.isConclusive(m, d.Previews[Subject{m.UID, m.selected}])
+	if m.differs || m.movedWithChange() {
+		return true
+	}
+	return m.awaitsRelabel() && !d.isConclusive(m, d.Previews[Subject{m.UID, m.selected}])
 }
 
 // baseline returns the last proven revision that the member used.
@@ -103,41 +114,48 @@ func (d *decision) baseline(m *member) string {
 	return m.Revision
 }
 
-// witnesses returns the members that show which revisions are in use. Paused ones count only if all are.
-func (d *decision) witnesses() []*member {
+// activeMembers returns the members that show which revisions are in use. Paused ones count only if all are.
+func (d *decision) activeMembers() []*member {
 	if active := slices.DeleteFunc(slices.Clone(d.all), func(m *member) bool { return m.Paused }); len(active) > 0 {
 		return active
 	}
 	return d.all
 }
 
+// isMixed reports whether XRs that select the same revision use different contents.
 func (d *decision) isMixed() bool {
 	used := map[string]string{}
-	return slices.ContainsFunc(d.witnesses(), func(m *member) bool {
+	for _, m := range d.activeMembers() {
 		used[m.selected] = cmp.Or(used[m.selected], m.content)
-		return used[m.selected] != m.content
-	})
+		if used[m.selected] != m.content {
+			return true
+		}
+	}
+	return false
 }
 
 // deriveStable takes the newest revision only if no XR that selects it uses other content, because the
 // policy may have lost its status in the middle of a rollout.
 func (d *decision) deriveStable() {
 	users := map[string]int{d.Newest.Name: 0}
-	for _, m := range d.witnesses() {
+	for _, m := range d.activeMembers() {
 		switch own := d.baseline(m); {
 		case own == m.Revision && !m.isBehind():
+			// The XR is up to date, so it is no sign of an unfinished rollout.
 		case m.selected == d.Newest.Name:
 			users[own]++
 		default:
 			d.list(m.selected, v1alpha1.RevisionQueued)
 		}
 	}
-	d.setStable(slices.MaxFunc(slices.Sorted(maps.Keys(users)), func(a, b string) int { return cmp.Compare(users[a], users[b]) }))
+	mostUsed := slices.MaxFunc(slices.Sorted(maps.Keys(users)), func(a, b string) int { return cmp.Compare(users[a], users[b]) })
+	d.setStable(mostUsed)
 	d.status.ObservedRevision = cmp.Or(d.Revisions.Named(d.status.StableRevision), d.Newest).Spec.Revision
 }
 
 func (d *decision) setStable(name string) {
-	d.status.StableRevision, d.status.StableContent = name, d.contentOf(name)
+	d.status.StableContent = d.contentOf(name) // first, because contentOf reads StableRevision
+	d.status.StableRevision = name
 	d.unlist(name)
 }
 
@@ -174,7 +192,12 @@ func (d *decision) resume() {
 	if token := d.resumeToken(); token == "" || token == s.LastHandledReconcileAt {
 		return
 	}
-	s.LastHandledReconcileAt, s.Phase, s.MixedFleet, s.Failed, s.Failures, s.Deletions = d.resumeToken(), "", false, 0, nil, nil
+	s.LastHandledReconcileAt = d.resumeToken()
+	s.Phase = ""
+	s.MixedFleet = false
+	s.Failed = 0
+	s.Failures = nil
+	s.Deletions = nil
 	s.ResumedAt = d.timestamp()
 	for i, r := range s.Revisions {
 		s.Revisions[i].Failed = r.Failed && r.Content != d.contentOf(s.TargetRevision)
@@ -182,7 +205,12 @@ func (d *decision) resume() {
 	s.Moves = slices.DeleteFunc(s.Moves, func(move v1alpha1.RolloutMove) bool { return d.members[move.UID] == nil })
 	for i := range s.Moves {
 		if move := &s.Moves[i]; hasFailed(move) {
-			move.Failure, move.OwnFailure, move.FailingSince, move.WaitingSince, move.Consumer, move.Suspect = "", false, nil, nil, nil, true
+			move.Failure = ""
+			move.OwnFailure = false
+			move.FailingSince = nil
+			move.WaitingSince = nil
+			move.Consumer = nil
+			move.Suspect = true
 		}
 	}
 }
@@ -190,7 +218,8 @@ func (d *decision) resume() {
 func (d *decision) updateStates(published bool) {
 	for i := range d.status.Revisions {
 		r := &d.status.Revisions[i]
-		if r.State = d.stateOfRevision(r, published); r.State == v1alpha1.ReasonReverted {
+		r.State = d.stateOfRevision(r, published)
+		if r.State == v1alpha1.ReasonReverted {
 			r.Failed = false
 		}
 	}
@@ -199,11 +228,13 @@ func (d *decision) updateStates(published bool) {
 // stateOfRevision returns the next state. published is true if the Composition has just changed.
 func (d *decision) stateOfRevision(r *v1alpha1.RolloutRevision, published bool) string {
 	s := d.status
-	isNewest, isCatchUp := r.Name == d.Newest.Name, r.Name == s.TargetRevision && !published && d.awaitsCatchUp(r)
+	isNewest := r.Name == d.Newest.Name
+	isCatchUp := r.Name == s.TargetRevision && !published && d.awaitsCatchUp(r)
+	mayBeTarget := isNewest || isCatchUp
 	switch {
 	case d.Policy.Aborts(r.Name):
 		return v1alpha1.ReasonAborted
-	case (isNewest || isCatchUp) && d.mustRollBack() && d.isSameRelease(s.TargetRevision, r.Name):
+	case mayBeTarget && d.mustRollBack() && d.isSameRelease(s.TargetRevision, r.Name):
 		return v1alpha1.ReasonRolledBack
 	case isNewest:
 		return v1alpha1.RevisionUnfinished
@@ -215,15 +246,27 @@ func (d *decision) stateOfRevision(r *v1alpha1.RolloutRevision, published bool) 
 	return r.State
 }
 
+// isReverted reports whether the Composition went back to the stable release during r's rollout.
 func (d *decision) isReverted(r *v1alpha1.RolloutRevision) bool {
-	isBack := d.Newest.Name == d.status.StableRevision || r.Content != d.status.StableContent && d.isSameRelease(d.status.StableRevision, d.Newest.Name)
-	return isBack &&
-		(r.State == v1alpha1.RevisionUnfinished || r.State == v1alpha1.ReasonRolledBack && r.Name == d.status.TargetRevision)
+	if d.Newest.Name != d.status.StableRevision {
+		isBackWithNewLabels := r.Content != d.status.StableContent && d.isSameRelease(d.status.StableRevision, d.Newest.Name)
+		if !isBackWithNewLabels {
+			return false
+		}
+	}
+	return r.State == v1alpha1.RevisionUnfinished || d.isRolledBackTarget(r)
+}
+
+func (d *decision) isRolledBackTarget(r *v1alpha1.RolloutRevision) bool {
+	return r.State == v1alpha1.ReasonRolledBack && r.Name == d.status.TargetRevision
 }
 
 // awaitsCatchUp includes a target that was rolled back, so that its failure stays visible.
 func (d *decision) awaitsCatchUp(r *v1alpha1.RolloutRevision) bool {
-	return r != nil && (r.State == v1alpha1.RevisionQueued || r.State == v1alpha1.ReasonRolledBack && r.Name == d.status.TargetRevision)
+	if r == nil {
+		return false
+	}
+	return r.State == v1alpha1.RevisionQueued || d.isRolledBackTarget(r)
 }
 
 // mustRollBack counts only the XRs that have failed on trial. After a failed preview, the moved XRs work. A
@@ -241,7 +284,11 @@ func (d *decision) nextTarget() string {
 	}
 	for _, m := range d.all {
 		r := d.status.Unproven(m.selected)
-		if d.awaitsCatchUp(r) && !m.Paused && d.mayUseSelected(m) && (next == d.Newest.Name || r.Name == d.status.TargetRevision) {
+		if !d.awaitsCatchUp(r) || m.Paused || !d.mayUseSelected(m) {
+			continue
+		}
+		// Take the first such revision, but prefer the current target.
+		if next == d.Newest.Name || r.Name == d.status.TargetRevision {
 			next = r.Name
 		}
 	}
@@ -260,7 +307,10 @@ func (d *decision) supersede(next string) {
 		last.Failed = true
 	}
 	d.start(next)
-	s.Failed, s.Failures, s.Skipped, s.Deletions = 0, nil, nil, nil
+	s.Failed = 0
+	s.Failures = nil
+	s.Skipped = nil
+	s.Deletions = nil
 }
 
 func (d *decision) start(target string) {
@@ -268,7 +318,11 @@ func (d *decision) start(target string) {
 	if s.ID != "" && s.CompletedAt == nil {
 		d.addHistory(s.Phase)
 	}
-	s.ID, s.TargetRevision, s.StartedAt, s.CompletedAt, s.Phase = d.NextID, target, d.timestamp(), nil, ""
+	s.ID = d.NextID
+	s.TargetRevision = target
+	s.StartedAt = d.timestamp()
+	s.CompletedAt = nil
+	s.Phase = ""
 	d.startStep(1)
 }
 
@@ -289,7 +343,9 @@ func (d *decision) prove() {
 	}
 	d.unlist(s.TargetRevision)
 	d.setStable(d.Newest.Name)
-	s.TargetRevision, s.SoakStartedAt, s.ChangedInStep = s.StableRevision, nil, 0
+	s.TargetRevision = s.StableRevision
+	s.SoakStartedAt = nil
+	s.ChangedInStep = 0
 	for i, r := range s.Revisions {
 		if r.State == v1alpha1.RevisionUnfinished {
 			s.Revisions[i].State = v1alpha1.RevisionQueued
@@ -309,7 +365,8 @@ func (d *decision) forgetRevisions() {
 			return false
 		}
 		excess--
-		return excess >= 0 || !r.Failed && d.Revisions.Named(r.Name) == nil
+		isObsolete := !r.Failed && d.Revisions.Named(r.Name) == nil
+		return excess >= 0 || isObsolete
 	})
 }
 
@@ -317,18 +374,26 @@ func (d *decision) forgetRevisions() {
 // has the XRs that missed the rollout of another proven revision.
 func (d *decision) route() {
 	s := d.status
-	s.Total, s.Updated, s.Behind, s.Unhealthy, d.fleet = 0, 0, 0, 0, nil
+	s.Total = 0
+	s.Updated = 0
+	s.Behind = 0
+	s.Unhealthy = 0
+	d.fleet = nil
 	for _, m := range d.all {
 		selected := s.Unproven(m.selected)
-		m.inFleet, m.returns = false, ""
-		switch m.moved = m.IsUnfinished(d.Policy) && !d.wasOvertaken(m); {
+		m.inFleet = false
+		m.returns = ""
+		m.moved = m.IsUnfinished(d.Policy) && !d.wasOvertaken(m)
+		switch {
 		case m.moved && selected.IsWithdrawn():
 			m.returns = selected.State
 		case m.moved && d.selectsOrigin(m):
 			m.returns = v1alpha1.ReasonReverted
 		case selected.IsWithdrawn(), !d.mayUseSelected(m):
+			// The XR stays on its revision.
 		case m.selected == s.TargetRevision, s.IsTargetStable() && selected == nil:
-			m.inFleet, d.fleet = true, append(d.fleet, m)
+			m.inFleet = true
+			d.fleet = append(d.fleet, m)
 		}
 		d.countMember(m)
 	}
@@ -336,7 +401,10 @@ func (d *decision) route() {
 
 // selectsOrigin reports whether the Composition was reverted to what the member used before it moved.
 func (d *decision) selectsOrigin(m *member) bool {
-	return m.selected == m.Record.From || m.content != m.wanted && m.wanted == d.contentOf(m.Record.From)
+	if m.selected == m.Record.From {
+		return true
+	}
+	return m.content != m.wanted && m.wanted == d.contentOf(m.Record.From)
 }
 
 // wasOvertaken reports whether a later rollout completed without the member, which ended its own.
@@ -347,14 +415,16 @@ func (d *decision) wasOvertaken(m *member) bool {
 func (d *decision) countMember(m *member) {
 	s := d.status
 	if m.selected == s.TargetRevision {
-		if s.Total++; !m.isBehind() {
+		s.Total++
+		if !m.isBehind() {
 			s.Updated++
 		}
 	}
 	if m.isBehind() {
 		s.Behind++
 	}
-	if m.Health == Failing || m.Health == Pending && !m.Paused && wasUnhealthy(m.Record.Reason) {
+	isUnrecovered := m.Health == Pending && !m.Paused && wasUnhealthy(m.Record.Reason)
+	if m.Health == Failing || isUnrecovered {
 		s.Unhealthy++
 	}
 }

@@ -47,7 +47,11 @@ func isUnapproved(o observed) bool { return !o.approved }
 // hasTrial reports whether the member has to pass after a move with the reason.
 func (d *decision) hasTrial(m *member, reason string) bool {
 	a := d.approval()
-	return !m.excluded && !a.Full && (reason == v1alpha1.ReasonCanary || wasUnhealthy(reason) && !a.AllowUnhealthy)
+	if m.excluded || a.Full {
+		return false
+	}
+	mustRecover := wasUnhealthy(reason) && !a.AllowUnhealthy
+	return reason == v1alpha1.ReasonCanary || mustRecover
 }
 
 // observe fills in the member's trial. Whatever goes wrong in it counts, because no status records a cause.
@@ -65,19 +69,32 @@ func (d *decision) observe(m *member) {
 		}
 	}
 	if d.Converged { // Before that, the awaited consumer may not be cached.
-		move.Consumer, move.WithConsumers = m.awaitedObject(), move.WithConsumers && (!d.status.ConsumersPassed || m.awaited != nil || len(m.deletions) > 0)
+		move.Consumer = m.awaitedObject()
+		if d.status.ConsumersPassed && m.awaited == nil && len(m.deletions) == 0 {
+			move.WithConsumers = false
+		}
 	}
 	m.deletions = append(d.deletionsIn(move, v1alpha1.RolloutObject{RolloutXR: m.RolloutXR}, m.Standing), m.deletions...)
 }
 
 // includes keeps an awaited consumer that its tenant pauses, which must not pass the revision on to the next XR.
 func (d *decision) includes(move *v1alpha1.RolloutMove, c Consumer) bool {
-	return move.WithConsumers && (!c.Paused && !c.Deleting || isAwaited(move, c)) && !d.Policy.Excludes(c.Tenant)
+	if !move.WithConsumers || d.Policy.Excludes(c.Tenant) {
+		return false
+	}
+	isActive := !c.Paused && !c.Deleting
+	return isActive || isAwaited(move, c)
 }
 
 func (d *decision) observeConsumer(m *member, c Consumer) {
-	m.consumers, m.deletions = append(m.consumers, c), append(m.deletions, d.deletionsIn(m.move, c.XR, c.Standing)...)
-	if c.Unhealthy && (isAwaited(m.move, c) || isWhileSettling(m.move, c.HealthLostAt)) && (m.awaited == nil || c.Health == Failing && m.awaited.Health != Failing) {
+	m.consumers = append(m.consumers, c)
+	m.deletions = append(m.deletions, d.deletionsIn(m.move, c.XR, c.Standing)...)
+	countsForTrial := isAwaited(m.move, c) || isWhileSettling(m.move, c.HealthLostAt)
+	if !c.Unhealthy || !countsForTrial {
+		return
+	}
+	isWorse := m.awaited != nil && c.Health == Failing && m.awaited.Health != Failing
+	if m.awaited == nil || isWorse {
 		m.awaited = &c
 	}
 }
@@ -96,7 +113,10 @@ func (t *trial) awaitedObject() *v1alpha1.RolloutObject {
 // isWhileSettling reports whether the time is between the start of the trial and the end of its settling. Later
 // events do not prolong it, so that busy tenants cannot keep it from ending.
 func isWhileSettling(move *v1alpha1.RolloutMove, at time.Time) bool {
-	return !at.Before(move.TrialStartedAt.Time) && (move.SettledAt == nil || !at.After(move.SettledAt.Time))
+	if at.Before(move.TrialStartedAt.Time) {
+		return false
+	}
+	return move.SettledAt == nil || !at.After(move.SettledAt.Time)
 }
 
 // deletionsIn returns an XR's unapproved deletions in the trial, and the approved ones that have yet to happen.
@@ -115,9 +135,13 @@ func (d *decision) deletionsIn(move *v1alpha1.RolloutMove, in v1alpha1.RolloutOb
 // isResolved reports whether a deletion needs neither an approval nor more time.
 func (d *decision) isResolved(move *v1alpha1.RolloutMove, o observed) bool {
 	if o.State == xr.DeletionDone {
-		return o.approved || o.earlier && o.Recreated || o.StartedAt.Before(d.status.ResumedAt)
+		isRepaired := o.earlier && o.Recreated
+		return o.approved || isRepaired || o.StartedAt.Before(d.status.ResumedAt)
 	}
-	return o.approved && (o.State == xr.DeletionAwaitsPrune || !isWhileSettling(move, o.StartedAt.Time))
+	if !o.approved {
+		return false
+	}
+	return o.State == xr.DeletionAwaitsPrune || !isWhileSettling(move, o.StartedAt.Time)
 }
 
 // stateOf halts for a hold only after the grace period and the queued reconciles, because a pipeline may omit a
@@ -127,15 +151,20 @@ func (d *decision) stateOf(m *member, o observed) string {
 	case o.approved:
 		return v1alpha1.DeletionApproved
 	case o.State == xr.DeletionPending, o.earlier && m.move.SettledAt == nil:
+		return v1alpha1.DeletionUnapproved
 	case o.State == xr.DeletionDone, d.isOver(m, o.DueAt.Time):
 		return v1alpha1.DeletionHalts
 	}
 	return v1alpha1.DeletionUnapproved
 }
 
-// culprit returns the awaited consumer if it is less healthy than the member itself, or nil.
-func (m *member) culprit() *Consumer {
-	if c := m.awaited; c != nil && m.Health != Failing && (c.Health == Failing || !m.Unhealthy) {
+// worseConsumer returns the awaited consumer if it is less healthy than the member itself, or nil.
+func (m *member) worseConsumer() *Consumer {
+	c := m.awaited
+	if c == nil || m.Health == Failing {
+		return nil
+	}
+	if c.Health == Failing || !m.Unhealthy {
 		return c
 	}
 	return nil
@@ -143,7 +172,7 @@ func (m *member) culprit() *Consumer {
 
 // verdict returns the health of the member together with the consumers in its trial.
 func (m *member) verdict() Health {
-	switch c := m.culprit(); {
+	switch c := m.worseConsumer(); {
 	case c == nil:
 		return m.Health
 	case c.Health == Failing:
@@ -156,11 +185,13 @@ func (m *member) verdict() Health {
 func (d *decision) passes(m *member) bool {
 	move := m.move
 	d.recordFailure(m)
-	switch settled := d.recordSettling(m); {
+	settled := d.recordSettling(m)
+	switch {
 	case move.FailingSince != nil:
 		end := move.FailingSince.Add(d.settlingTime())
-		if m.await(m.describeHealth("recover"), end); move.Failure == "" && d.isOver(m, end) {
-			fail(move, v1alpha1.ReasonUnhealthy, m.culprit() == nil)
+		m.await(m.describeHealth("recover"), end)
+		if move.Failure == "" && d.isOver(m, end) {
+			fail(move, v1alpha1.ReasonUnhealthy, m.worseConsumer() == nil)
 		}
 	case m.Health != Healthy:
 		d.awaitInTime(m, m.describeHealth("become healthy"))
@@ -178,12 +209,16 @@ func (d *decision) passes(m *member) bool {
 }
 
 func (d *decision) recordFailure(m *member) {
-	move, health := m.move, m.verdict()
-	if health == Healthy || health == Pending && move.Recovering {
-		move.FailingSince, move.Recovering = nil, false
+	move := m.move
+	health := m.verdict()
+	isRecovering := health == Pending && move.Recovering
+	if health == Healthy || isRecovering {
+		move.FailingSince = nil
+		move.Recovering = false
 	}
 	if health == Failing && move.FailingSince == nil {
-		move.FailingSince, move.Suspect = d.timestamp(), true
+		move.FailingSince = d.timestamp()
+		move.Suspect = true
 		if move.Failure == "" {
 			d.status.SoakStartedAt = nil
 		}
@@ -194,7 +229,8 @@ func (d *decision) recordFailure(m *member) {
 func (d *decision) recordSettling(m *member) time.Time {
 	move := m.move
 	if m.Unhealthy || m.HealthLostAt.After(timeOf(move.HealthySince)) {
-		move.HealthySince, move.SettledAt = nil, nil
+		move.HealthySince = nil
+		move.SettledAt = nil
 	}
 	if m.Health != Healthy {
 		return time.Time{}
@@ -209,8 +245,15 @@ func (d *decision) recordSettling(m *member) time.Time {
 
 // isOver reports whether the time has come, and the XRs of the trial have reacted to the changes until now.
 func (d *decision) isOver(m *member, end time.Time) bool {
+	if !d.hasElapsed(end, 0) {
+		return false
+	}
 	isBusy := m.Busy || slices.ContainsFunc(m.consumers, func(c Consumer) bool { return c.Busy })
-	return d.hasElapsed(end, 0) && (!isBusy || d.hasElapsed(latest(end, d.Since), maxBusyDelay) || d.hasElapsed(d.now, pollDelay))
+	if !isBusy || d.hasElapsed(latest(end, d.Since), maxBusyDelay) {
+		return true
+	}
+	d.poll()
+	return false
 }
 
 // awaitDeletion starts the progress deadline when the deletion is overdue, unless that halts the rollout anyway.
@@ -233,8 +276,10 @@ func (d *decision) awaitInTime(m *member, what string) {
 	move := m.move
 	move.WaitingSince = cmp.Or(move.WaitingSince, d.timestamp())
 	end := d.deadline(latest(move.WaitingSince.Time, timeOf(move.HealthySince), timeOf(move.SettledAt)))
-	if m.await(what, end); move.Failure == "" && d.hasElapsed(end, 0) {
-		fail(move, v1alpha1.ReasonDeadlineExceeded, m.isSwitching() || m.Health != Healthy && m.culprit() == nil)
+	m.await(what, end)
+	if move.Failure == "" && d.hasElapsed(end, 0) {
+		isUnhealthyItself := m.Health != Healthy && m.worseConsumer() == nil
+		fail(move, v1alpha1.ReasonDeadlineExceeded, m.isSwitching() || isUnhealthyItself)
 	}
 }
 
@@ -243,9 +288,11 @@ func (t *trial) await(what string, until time.Time) {
 }
 
 func (m *member) describeHealth(verb string) string {
-	subject, cause := "XR "+m.Key(), m.Cause
-	if c := m.culprit(); c != nil {
-		subject, cause = fmt.Sprintf("%s %s, a consumer of XR %s,", c.XR.Kind, c.XR.Key(), m.Key()), c.Cause
+	subject := "XR " + m.Key()
+	cause := m.Cause
+	if c := m.worseConsumer(); c != nil {
+		subject = fmt.Sprintf("%s %s, a consumer of XR %s,", c.XR.Kind, c.XR.Key(), m.Key())
+		cause = c.Cause
 	}
 	return strings.TrimSuffix(fmt.Sprintf("%s to %s: %s", subject, verb, cause), ": ")
 }

@@ -79,7 +79,9 @@ func HasSuccessor(p *v1alpha1.RolloutPolicy, all []v1alpha1.RolloutPolicy) bool 
 // which must not restart the aborted rollout.
 func inheritance(from *v1alpha1.RolloutPolicyStatus) v1alpha1.RolloutPolicyStatus {
 	s := *from.DeepCopy()
-	s.ObservedStatus, s.Phase, s.LastHandledReconcileAt = commonv1.ObservedStatus{}, "", ""
+	s.ObservedStatus = commonv1.ObservedStatus{}
+	s.Phase = ""
+	s.LastHandledReconcileAt = ""
 	for i, r := range s.Revisions {
 		s.Revisions[i].Failed = r.Failed || r.State == v1alpha1.ReasonAborted
 	}

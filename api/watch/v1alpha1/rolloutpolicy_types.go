@@ -229,7 +229,8 @@ func (p *RolloutPolicy) Aborts(revision string) bool {
 	if p.Spec.Abort == nil {
 		return false
 	}
-	named, r := p.Status.Unproven(p.Spec.Abort.Revision), p.Status.Unproven(revision)
+	named := p.Status.Unproven(p.Spec.Abort.Revision)
+	r := p.Status.Unproven(revision)
 	return named != nil && r != nil && named.Content == r.Content
 }
 

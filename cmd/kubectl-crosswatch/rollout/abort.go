@@ -80,13 +80,16 @@ func (c *command) printReturns(ctx context.Context, p *v1alpha1.RolloutPolicy) e
 		return err
 	}
 	policies, _ := cli.ProtectionPolicies(ctx, c.client.Dynamic) // Without them, fewer resources count as protected.
-	rules, revisions, count := protect.NewRules(policies), c.client.Delays(ctx).revisionsOf(ctx, p.Spec.CompositionRef.Name), 0
+	rules := protect.NewRules(policies)
+	revisions := c.client.Delays(ctx).revisionsOf(ctx, p.Spec.CompositionRef.Name)
+	count := 0
 	for _, object := range list.Items {
 		m, isMember := rollout.MemberOf(p, asXR(&object), &v1.CompositeResourceDefinition{})
 		if !isMember || m.Deleting || !m.IsUnfinished(p) || !p.Aborts(revisions.SelectedBy(&m)) {
 			continue
 		}
-		if count++; count <= maxInspected {
+		count++
+		if count <= maxInspected {
 			c.printf("  XR %s returns to revision %s%s", m.Key(), cmp.Or(m.Record.From, p.Status.StableRevision), textIf(m.Paused, " once it is unpaused"))
 			c.printCreated(ctx, &object, m.Record.LeftAt.Truncate(time.Second), rules, sets.New[xr.Ref]()) // A creation time has no fraction.
 		}

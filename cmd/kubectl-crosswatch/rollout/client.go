@@ -111,7 +111,8 @@ func (c *Client) current(ctx context.Context, name string) (*v1alpha1.RolloutPol
 }
 
 func (c *Client) hasObservedComposition(ctx context.Context, p *v1alpha1.RolloutPolicy) (bool, error) {
-	reportsMissing, newest := rolledOut(p).Reason == v1alpha1.ReasonCompositionNotFound, newestRevision(p)
+	reportsMissing := rolledOut(p).Reason == v1alpha1.ReasonCompositionNotFound
+	newest := newestRevision(p)
 	composition, err := c.composition(ctx, p.Spec.CompositionRef.Name)
 	switch {
 	case apierrors.IsNotFound(err):

@@ -88,9 +88,11 @@ func (c *command) resume(ctx context.Context) error {
 // needsRetry is also true while the previews of content that has failed before delay its halt.
 func needsRetry(p *v1alpha1.RolloutPolicy) bool {
 	s := &p.Status
+	if s.Phase == v1alpha1.RolloutHalted || s.Phase == v1alpha1.RolloutRolledBack {
+		return true
+	}
 	target := s.Unproven(s.TargetRevision)
-	return s.Phase == v1alpha1.RolloutHalted || s.Phase == v1alpha1.RolloutRolledBack ||
-		target != nil && slices.ContainsFunc(s.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Failed && r.Content == target.Content })
+	return target != nil && slices.ContainsFunc(s.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Failed && r.Content == target.Content })
 }
 
 func requestRetry(p *v1alpha1.RolloutPolicy) []operation {

@@ -46,7 +46,8 @@ func (c *command) history(ctx context.Context, format string) error {
 	}
 	rows := append(make([][]string, 0, 1+len(records)), []string{"ID", "REVISION", "PHASE", "UPDATED", "FAILED", "STARTED", "DURATION"})
 	for _, r := range records {
-		phase, took := string(r.Phase), duration.HumanDuration(r.EndedAt.Sub(r.StartedAt.Time))
+		phase := string(r.Phase)
+		took := duration.HumanDuration(r.EndedAt.Sub(r.StartedAt.Time))
 		if r.EndedAt.IsZero() {
 			took = "-"
 		} else if r.Phase != v1alpha1.RolloutComplete {

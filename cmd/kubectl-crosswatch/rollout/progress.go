@@ -53,7 +53,8 @@ func (r *progress) update(p *v1alpha1.RolloutPolicy) {
 	}
 	if s.ID != r.id {
 		r.endLine()
-		r.id, r.stage = s.ID, ""
+		r.id = s.ID
+		r.stage = ""
 		r.printf("%s", heading(p))
 	}
 	// The reason alternates for each XR that has a deletion.
@@ -68,17 +69,23 @@ func (r *progress) update(p *v1alpha1.RolloutPolicy) {
 	}
 	// Wrapping is off, so that the cursor returns to the first of the two lines.
 	fmt.Fprint(r.Out, "\r\x1b[J\x1b[?7l", r.line(p), "\n", waitLine, "\x1b[?7h\x1b[A")
-	r.stage, r.isOpen = stage, true
+	r.stage = stage
+	r.isOpen = true
 }
 
 // log doubles the time between the waits that it prints in one stage, because each XR has several.
 func (r *progress) log(stage, line, awaited, waitLine string) {
 	if stage != r.stage {
-		r.stage, r.stageAt, r.loggedAt, r.awaited = stage, time.Now(), time.Time{}, ""
+		r.stage = stage
+		r.stageAt = time.Now()
+		r.loggedAt = time.Time{}
+		r.awaited = ""
 		fmt.Fprintln(r.Out, line)
 	}
-	if awaited != "" && awaited != r.awaited && time.Since(r.loggedAt) >= min(max(r.loggedAt.Sub(r.stageAt), time.Second), maxLogInterval) {
-		r.awaited, r.loggedAt = awaited, time.Now()
+	interval := min(max(r.loggedAt.Sub(r.stageAt), time.Second), maxLogInterval)
+	if awaited != "" && awaited != r.awaited && time.Since(r.loggedAt) >= interval {
+		r.awaited = awaited
+		r.loggedAt = time.Now()
 		fmt.Fprintln(r.Out, waitLine)
 	}
 }
@@ -88,9 +95,11 @@ func describeWait(p *v1alpha1.RolloutPolicy) (awaited, line string) {
 	var until time.Time
 	switch s := &p.Status; {
 	case s.Awaited != nil:
-		awaited, until = s.Awaited.For, cmp.Or(s.Awaited.Until, &metav1.Time{}).Time
+		awaited = s.Awaited.For
+		until = cmp.Or(s.Awaited.Until, &metav1.Time{}).Time
 	case rolledOut(p).Reason == v1alpha1.ReasonSoaking && s.SoakStartedAt != nil && s.Step > 0 && s.Step < finalStep(p):
-		awaited, until = "the end of the soak", s.SoakStartedAt.Add(p.Spec.Steps[s.Step-1].Soak.Duration)
+		awaited = "the end of the soak"
+		until = s.SoakStartedAt.Add(p.Spec.Steps[s.Step-1].Soak.Duration)
 	default:
 		return "", ""
 	}
@@ -126,7 +135,8 @@ func share(s *v1alpha1.RolloutPolicyStatus, full int) int {
 
 func (r *progress) line(p *v1alpha1.RolloutPolicy) string {
 	s := &p.Status
-	step, filled := s.Step, share(s, barWidth)
+	step := s.Step
+	filled := share(s, barWidth)
 	if s.Phase == v1alpha1.RolloutComplete {
 		step = finalStep(p) // A rollout that changes no XR skips the steps.
 	}
@@ -160,6 +170,7 @@ func activity(p *v1alpha1.RolloutPolicy) string {
 	case state == v1alpha1.ReasonMoving && i == len(p.Spec.Steps):
 		return "moving the remaining XRs"
 	case i < 0 || i >= len(p.Spec.Steps):
+		// The spec has no step to describe.
 	case state == v1alpha1.ReasonMoving:
 		return "moving " + describeStep(p.Spec.Steps[i])
 	case state == v1alpha1.ReasonSoaking:
@@ -210,7 +221,8 @@ func (r *progress) finish(ctx context.Context, p *v1alpha1.RolloutPolicy) error 
 	}
 	ctx, cancel := context.WithTimeout(ctx, causeTimeout)
 	defer cancel()
-	message, failures := rolledOut(p).Message, p.Status.Failures
+	message := rolledOut(p).Message
+	failures := p.Status.Failures
 	if len(failures) > 0 && isWithdrawn(p) {
 		r.printf("These XRs failed before the rollback:")
 	}
@@ -259,15 +271,24 @@ func (c *command) printDeletions(title string, deletions []v1alpha1.RolloutDelet
 	}
 	c.printf("%s", title)
 	rows := append(make([][]string, 0, 1+len(deletions)), []string{"RESOURCE NAME", "KIND", "EFFECT", "TOTAL", "STARTED", "STATE", "PROTECTED", "NEEDS PRUNE", "EXAMPLE XR"})
-	yes := map[bool]string{true: "yes", false: "no"}
 	for _, d := range deletions {
 		effect := d.Effect
 		if d.LostKeys != "" {
 			effect += " (" + cli.SingleLine(d.LostKeys) + ")"
 		}
-		rows = append(rows, []string{d.ResourceName, d.Kind, effect, strconv.Itoa(d.Total), strconv.Itoa(d.Started), d.State, yes[d.Protected], yes[d.NeedsPrune], d.Example.Key()})
+		rows = append(rows, []string{
+			d.ResourceName, d.Kind, effect, strconv.Itoa(d.Total), strconv.Itoa(d.Started), d.State,
+			yesOrNo(d.Protected), yesOrNo(d.NeedsPrune), d.Example.Key(),
+		})
 	}
 	return cli.PrintTable(c.Out, rows)
+}
+
+func yesOrNo(value bool) string {
+	if value {
+		return "yes"
+	}
+	return "no"
 }
 
 // describe returns the phase and its explanation on one line.

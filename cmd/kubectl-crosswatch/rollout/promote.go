@@ -86,7 +86,9 @@ func isEmpty(a v1alpha1.RolloutApproval) bool {
 
 // awaited returns the approval that the rollout waits for, which can be empty. It never waives previews.
 func awaited(p *v1alpha1.RolloutPolicy) (request v1alpha1.RolloutApproval) {
-	switch s, reason := &p.Status, rolledOut(p).Reason; {
+	s := &p.Status
+	reason := rolledOut(p).Reason
+	switch {
 	case reason == v1alpha1.ReasonUnhealthyXRs:
 		request.AllowUnhealthy = true
 	case s.Phase == v1alpha1.RolloutAwaitingApproval:
@@ -120,7 +122,12 @@ func checkRequest(p *v1alpha1.RolloutPolicy, request v1alpha1.RolloutApproval) e
 	case s.ID == "", isEmpty(request), request.Step > 0 && s.Phase == v1alpha1.RolloutComplete:
 		return fmt.Errorf("no step or deletion of RolloutPolicy %q awaits approval. %s", p.Name, describe(p))
 	}
-	return checkDeletions(p, request.Deletions)
+	for _, name := range request.Deletions {
+		if !slices.ContainsFunc(s.Deletions, func(row v1alpha1.RolloutDeletion) bool { return row.ResourceName == name }) {
+			return fmt.Errorf("rollout %s lists no deletion with the resource name %q: see 'kubectl crosswatch rollout status %s'", s.ID, name, p.Name)
+		}
+	}
+	return nil
 }
 
 // obstacleToFull describes a state that no approval ends, with its remedy, or returns "".
@@ -136,16 +143,6 @@ func obstacleToFull(p *v1alpha1.RolloutPolicy) string {
 		return describe(p)
 	}
 	return ""
-}
-
-func checkDeletions(p *v1alpha1.RolloutPolicy, names []string) error {
-	s := &p.Status
-	for _, name := range names {
-		if !slices.ContainsFunc(s.Deletions, func(row v1alpha1.RolloutDeletion) bool { return row.ResourceName == name }) {
-			return fmt.Errorf("rollout %s lists no deletion with the resource name %q: see 'kubectl crosswatch rollout status %s'", s.ID, name, p.Name)
-		}
-	}
-	return nil
 }
 
 // extendApproval adds the request to the approval of the current rollout, and drops that of any other.

@@ -99,12 +99,17 @@ func (c *statusCommand) run(ctx context.Context) error {
 	printErr := f.progress.finish(ctx, f.policy)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		cause := cmp.Or(f.err, errors.New("the rollout continues"))
+		cause := f.err
+		if cause == nil {
+			cause = errors.New("the rollout continues")
+		}
 		return &cli.ExitError{Code: exitUnfinished, Err: fmt.Errorf("timed out after %s: %w", c.timeout, cause)}
 	case errors.Is(err, context.Canceled):
 		return errors.New("interrupted; the rollout continues")
-	case err != nil || printErr != nil:
-		return cmp.Or(err, printErr)
+	case err != nil:
+		return err
+	case printErr != nil:
+		return printErr
 	}
 	return &cli.ExitError{Code: exitCode(f.policy.Status.Phase)}
 }
@@ -128,7 +133,9 @@ func (f *follower) refresh(ctx context.Context) (done bool, _ error) {
 	if ctx.Err() != nil {
 		return false, ctx.Err()
 	}
-	if f.policy, f.err = p, err; err != nil {
+	f.policy = p
+	f.err = err
+	if err != nil {
 		return false, f.tolerate(err)
 	}
 	f.progress.update(p)
@@ -136,7 +143,8 @@ func (f *follower) refresh(ctx context.Context) (done bool, _ error) {
 		return true, nil
 	}
 	f.awaitChange(ctx, p)
-	f.readAt, f.warned = time.Now(), false
+	f.readAt = time.Now()
+	f.warned = false
 	return false, nil
 }
 
