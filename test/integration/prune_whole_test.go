@@ -133,7 +133,7 @@ func (env *wholeEnv) atRisk() (names []string) {
 	return names
 }
 
-func (env *wholeEnv) expectRetired() {
+func (env *wholeEnv) expectDeletedWithDataKept() {
 	env.T.Helper()
 	env.Eventually("the root to be deleted", env.Gone(env.root))
 	env.expectKept(0)
@@ -217,7 +217,7 @@ func TestOrphaningAWholeXRResumesAfterACrashAtEveryWrite(t *testing.T) {
 	if crashes < 15 {
 		t.Errorf("the command crashed only %d times", crashes)
 	}
-	env.expectRetired()
+	env.expectDeletedWithDataKept()
 	for _, obj := range append(usages, nested) {
 		env.Eventually("the deletion of "+obj.GetName(), env.Gone(obj))
 	}
@@ -248,7 +248,7 @@ func TestOrphaningAClaimKeepsEveryConnectionSecret(t *testing.T) {
 	env.run(orphanAll+"--yes xteam/"+bound.GetName(), 1, "name that claim")
 	env.run(orphanAll+"--yes team/shop "+env.tenant(), 1, "ask an administrator")
 	env.run(env.waitDenied()+" --yes", 0, "have no owner now", "Secret/shop", `"db", formerly Bucket/`)
-	env.expectRetired()
+	env.expectDeletedWithDataKept()
 	env.Eventually("the XR to be deleted", env.Gone(bound))
 }
 
@@ -300,7 +300,7 @@ func TestInterruptedOrphaningOfAWholeXRLosesNothing(t *testing.T) {
 		"deleted in the foreground": func(env *wholeEnv) {
 			env.waitDenied()
 			env.Must(env.DeleteConfirmed(env.root, client.PropagationPolicy(metav1.DeletePropagationForeground)))
-			env.expectRetired()
+			env.expectDeletedWithDataKept()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -335,7 +335,7 @@ func TestOrphaningAWholeXRCoversItsHoldWhileItFailsOrIsPaused(t *testing.T) {
 			env.WaitCondition(&unstructured.Unstructured{Object: resources["db"].(map[string]any)}, "Synced", "False", "ReconcilePaused")
 			env.MergePatch(env.root, "%s", patch)
 			env.run(env.waitDenied()+" --yes", 0, "destroys 0, orphans 5, deletes 1")
-			env.expectRetired()
+			env.expectDeletedWithDataKept()
 		})
 	}
 }
@@ -350,7 +350,7 @@ func TestOrphaningRescuesAPausedXRThatIsBeingDeleted(t *testing.T) {
 	env.MergePatch(env.root, `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`)
 	env.Must(env.DeleteConfirmed(env.root))
 	env.run(orphanAll+"--yes app/shop", 0, "destroys 0")
-	env.expectRetired()
+	env.expectDeletedWithDataKept()
 }
 
 func TestOrphaningRefusesAnXRThatHasLostItsReferences(t *testing.T) {
