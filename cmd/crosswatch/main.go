@@ -39,9 +39,12 @@ func main() {
 func run(ctx context.Context, args []string) error {
 	options := app.NewOptions()
 	flags := flag.NewFlagSet("crosswatch", flag.ExitOnError)
-	component, start := "operator", app.Run
+	component := "operator"
+	start := app.Run
 	if len(args) > 0 && args[0] == app.RBACManagerCommand {
-		component, start, args = args[0], app.RunRBACManager, args[1:]
+		component = args[0]
+		start = app.RunRBACManager
+		args = args[1:]
 	}
 	printVersion := flags.Bool("version", false, "Print the version and exit.")
 	ignored, rejected := options.ParseFlags(flags, component == app.RBACManagerCommand, args)
@@ -65,7 +68,7 @@ func run(ctx context.Context, args []string) error {
 	// Set the global loggers that libraries fall back to.
 	ctrl.SetLogger(logger)
 	klog.SetLogger(logger)
-	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { logger.Error(err, "Cannot export traces") }))
+	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { logger.Error(err, "Cannot export spans") }))
 
 	logger.Info("Starting Crosswatch", "component", component, "version", version.Get(), "namespace", options.Namespace)
 	defer logger.Info("Stopped Crosswatch")

@@ -24,7 +24,8 @@ type clients struct {
 }
 
 func newClients(mgr ctrl.Manager, o Options) (clients, error) {
-	cfg, http := mgr.GetConfig(), mgr.GetHTTPClient()
+	cfg := mgr.GetConfig()
+	http := mgr.GetHTTPClient()
 	c, storeErr := store.NewClients(cfg, http, o.MaxDecodedObjectBytes)
 	disco, discoveryErr := discovery.NewDiscoveryClientForConfigAndClient(cfg, http)
 	if err := errors.Join(storeErr, discoveryErr); err != nil {

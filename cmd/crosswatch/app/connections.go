@@ -21,7 +21,9 @@ func newFunctionConnections(config function.ConnectionsConfig) (functionConnecti
 		return functionConnections{}, err
 	}
 	previewConfig := config
-	previewConfig.HangingCalls, previewConfig.SlowCalls = preview.MaxWorkers, 0 // Previews limit their own concurrency.
+	// Previews limit their own concurrency.
+	previewConfig.HangingCalls = preview.MaxWorkers
+	previewConfig.SlowCalls = 0
 	previews, err := function.NewConnections(previewConfig)
 	if err != nil {
 		return functionConnections{}, err

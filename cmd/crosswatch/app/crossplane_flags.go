@@ -119,9 +119,11 @@ var operatorCrossplaneFlags = slices.Concat(sharedCrossplaneFlags, []crossplaneF
 // Crossplane's, and parses args into o. A Crossplane flag overrides its equivalent. ParseFlags
 // returns the flags in args that have no effect. Its error gives a remedy for each rejected flag.
 func (o *Options) ParseFlags(fs *flag.FlagSet, rbacManager bool, args []string) (ignored []*flag.Flag, err error) {
-	add, table := o.AddFlags, operatorCrossplaneFlags
+	add := o.AddFlags
+	table := operatorCrossplaneFlags
 	if rbacManager {
-		add, table = o.AddRBACManagerFlags, rbacManagerCrossplaneFlags
+		add = o.AddRBACManagerFlags
+		table = rbacManagerCrossplaneFlags
 	}
 	add(fs)
 	fs.Usage = func() { printHelp(fs) }
@@ -133,13 +135,14 @@ func (o *Options) ParseFlags(fs *flag.FlagSet, rbacManager bool, args []string) 
 	}
 	for _, c := range table {
 		fs.Visit(func(f *flag.Flag) {
-			switch {
-			case !slices.Contains(strings.Fields(c.names), f.Name):
-			case c.translate == nil:
-				ignored = append(ignored, f)
-			default:
-				err = errors.Join(err, c.apply(fs, f))
+			if !slices.Contains(strings.Fields(c.names), f.Name) {
+				return
 			}
+			if c.translate == nil {
+				ignored = append(ignored, f)
+				return
+			}
+			err = errors.Join(err, c.apply(fs, f))
 		})
 	}
 	return ignored, err

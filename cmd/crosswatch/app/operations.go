@@ -21,7 +21,8 @@ func (o *Options) runsOperations() bool {
 
 // setUpOperations adds the Operation, CronOperation and WatchOperation controllers, if enabled.
 func (op *operator) setUpOperations() error {
-	o, mgr := op.options, op.mgr
+	o := op.options
+	mgr := op.mgr
 	if !o.runsOperations() {
 		return nil
 	}

@@ -72,12 +72,13 @@ type operator struct {
 	rollouts    *rollout.Controller // set by setUp
 }
 
-func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, traces tracing.Provider, readiness *kubecache.Readiness) (*operator, error) {
+func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, spans tracing.Provider, readiness *kubecache.Readiness) (*operator, error) {
 	c, err := newClients(mgr, o)
 	if err != nil {
 		return nil, err
 	}
-	c.store.Monitor, c.store.Metrics = monitor, o.Metrics.store
+	c.store.Monitor = monitor
+	c.store.Metrics = o.Metrics.store
 	connections, err := newFunctionConnections(function.ConnectionsConfig{
 		Reader:           mgr.GetClient(),
 		Namespace:        o.Namespace,
@@ -85,7 +86,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		CallTimeout:      o.FunctionCallTimeout,
 		MessageLimit:     o.FunctionMessageLimit,
 		Dial:             o.DialFunction,
-		DialOptions:      traces.DialOptions,
+		DialOptions:      spans.DialOptions,
 		Metrics:          o.Metrics.function,
 		// A hung function must not occupy most of a namespace's workers.
 		HangingCalls: max(1, engine.TenantShare(o.MaxConcurrentReconciles)/4),
@@ -125,7 +126,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		selections:  selections,
 		runner:      runner,
 		applies:     execute.NewLimiter(o.MaxConcurrentApplies),
-		history:     history.Recorder{Store: newHistoryStore(o), Tracer: traces.Tracer},
+		history:     history.Recorder{Store: newHistoryStore(o), Tracer: spans.Tracer},
 		engine: engine.New(engine.Config{
 			Clients:          c.store,
 			Discovery:        c.discovery,
@@ -344,7 +345,8 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		SyncInterval:   o.SyncInterval,
 		HasPredecessor: xrd.Status.Controllers.CompositeResourceType.Kind != "",
 	}
-	config.Definition, config.Scope = xrd.Name, xrd.GetScope()
+	config.Definition = xrd.Name
+	config.Scope = xrd.GetScope()
 	return composite.NewReconciler(config, c)
 }
 

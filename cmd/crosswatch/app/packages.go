@@ -88,7 +88,8 @@ func (op *operator) providerCheck() *consent.Providers {
 
 // setUpPackages adds the package manager, unless it is disabled.
 func (op *operator) setUpPackages(ctx context.Context) error {
-	mgr, o := op.mgr, op.options
+	mgr := op.mgr
+	o := op.options
 	if o.DisablePackageManager {
 		return nil
 	}
@@ -96,7 +97,9 @@ func (op *operator) setUpPackages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c, live, recorder := mgr.GetClient(), mgr.GetAPIReader(), mgr.GetEventRecorder("crosswatch")
+	c := mgr.GetClient()
+	live := mgr.GetAPIReader()
+	recorder := mgr.GetEventRecorder("crosswatch")
 	lock := pkglock.New(c, live)
 	for _, kind := range pkgv1.PackageKinds() {
 		hasRuntime := slices.Contains(o.deployedKinds(), kind)

@@ -66,7 +66,8 @@ func (op *operator) queryEndpoints() []query.Endpoint {
 
 // setUpQueryAPI adds the query API, if enabled. It shares the webhooks' CA, but works without them.
 func (op *operator) setUpQueryAPI(ctx context.Context) error {
-	o, mgr := op.options, op.mgr
+	o := op.options
+	mgr := op.mgr
 	if o.QueryBindAddress == "0" {
 		return nil
 	}

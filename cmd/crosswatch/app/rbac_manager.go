@@ -84,7 +84,9 @@ func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger 
 		return nil, err
 	}
 	cfg = rest.CopyConfig(cfg)
-	cfg.QPS, cfg.RateLimiter, cfg.UserAgent = -1, nil, rbacManagerName
+	cfg.QPS = -1
+	cfg.RateLimiter = nil
+	cfg.UserAgent = rbacManagerName
 	cfg.WarningHandlerWithContext = log.NewKubeAPIWarningLogger(log.KubeAPIWarningLoggerOptions{Deduplicate: true})
 	identity, err := leader.NewIdentity()
 	if err != nil {

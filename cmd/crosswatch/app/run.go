@@ -45,7 +45,8 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	if err != nil {
 		return err
 	}
-	cfg, api := clientConfig(cfg, o.Metrics.requests), transport.NewHealth(o.FailureTolerance, o.Clock)
+	cfg = clientConfig(cfg, o.Metrics.requests)
+	api := transport.NewHealth(o.FailureTolerance, o.Clock)
 	cfg.Wrap(api.Wrap)
 	if !o.isDefaultShard() {
 		// The default field manager ends at the slash, so all shards share it.
@@ -62,9 +63,9 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	if err := startInformers(ctx, mgr.GetCache(), o); err != nil {
 		return err
 	}
-	traces, stopTracing := startTracing(ctx, identity)
+	spans, stopTracing := startTracing(ctx, identity)
 	defer stopTracing()
-	op, err := newOperator(mgr, o, identity, monitor, traces, readiness)
+	op, err := newOperator(mgr, o, identity, monitor, spans, readiness)
 	if err != nil {
 		return err
 	}
@@ -84,10 +85,14 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 // startManager runs the manager until ctx ends. A shutdown before the cache has synced cancels all
 // runnables at once, so their errors do not count. A runnable that has not stopped in time still does.
 func startManager(ctx context.Context, mgr manager.Manager, readiness *kubecache.Readiness) error {
-	if err := mgr.Start(ctx); err != nil && (!readiness.IsAborted() || errors.Is(err, context.DeadlineExceeded)) {
-		return fmt.Errorf("manager stopped: %w", err)
+	err := mgr.Start(ctx)
+	if err == nil {
+		return nil
 	}
-	return nil
+	if readiness.IsAborted() && !errors.Is(err, context.DeadlineExceeded) {
+		return nil
+	}
+	return fmt.Errorf("manager stopped: %w", err)
 }
 
 // runMonitored calls run with a logger in its context, and calls it again after an etcd restore.

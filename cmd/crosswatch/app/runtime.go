@@ -33,7 +33,8 @@ func parsePackageRuntime(value string) ([]*pkgv1.PackageKind, error) {
 	for entry := range strings.SplitSeq(value, ";") {
 		kind, name, hasKind := strings.Cut(strings.TrimSpace(entry), "=")
 		if !hasKind {
-			kind, name = "", kind
+			name = kind
+			kind = ""
 		} else if err := validateOneOf("--package-runtime", kind, pkgv1.KindProvider, pkgv1.KindFunction); err != nil {
 			return nil, err
 		}
@@ -86,7 +87,8 @@ func runtimeKinds() []client.Object {
 func runtimeCacheConfig(kind client.Object) cache.Config {
 	switch kind.(type) {
 	case *corev1.Secret:
-		return cache.Config{LabelSelector: labels.SelectorFromSet(labels.Set{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy}), Transform: keepManagedFields}
+		managed := labels.SelectorFromSet(labels.Set{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy})
+		return cache.Config{LabelSelector: managed, Transform: keepManagedFields}
 	case *corev1.Pod:
 		hasRevision, _ := labels.Parse(pkgruntime.LabelRevision) // The constant is a valid selector.
 		return cache.Config{LabelSelector: hasRevision}

@@ -12,7 +12,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/version"
 )
 
-// startTracing returns the trace provider and a function that flushes and stops it. An invalid
+// startTracing returns the tracing provider and a function that flushes and stops it. An invalid
 // configuration is not fatal: OTEL_* variables are often injected into every pod of a cluster.
 func startTracing(ctx context.Context, identity string) (provider tracing.Provider, stop func()) {
 	logger := logr.FromContextOrDiscard(ctx).WithName("tracing")

@@ -87,7 +87,9 @@ func (o *Options) validateWebhookURL() error {
 
 // validateLease checks that the leader can retry a renewal, and stops before its Lease expires.
 func (o *Options) validateLease() error {
-	lease, renew, retry := o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline, o.LeaderElectRetryPeriod
+	lease := o.LeaderElectLeaseDuration
+	renew := o.LeaderElectRenewDeadline
+	retry := o.LeaderElectRetryPeriod
 	var errs []error
 	if lease < time.Second || lease%time.Second != 0 {
 		errs = append(errs, fmt.Errorf("--leader-elect-lease-duration: must be whole seconds, at least one, not %s", lease))
@@ -113,7 +115,8 @@ func validateLimit(flag string, value, least int64) error {
 // validateMessageLimit rejects likely unit mistakes, such as 64 for 64 MiB, and values above the
 // protobuf size limit.
 func (o *Options) validateMessageLimit() error {
-	const minBytes, maxBytes = 64 << 10, math.MaxInt32
+	const minBytes = 64 << 10
+	const maxBytes = math.MaxInt32
 	if o.FunctionMessageLimit < minBytes || o.FunctionMessageLimit > maxBytes {
 		return fmt.Errorf("--function-message-limit: must be between %d and %d bytes, not %d", minBytes, maxBytes, o.FunctionMessageLimit)
 	}

@@ -18,7 +18,8 @@ import (
 
 // setUpWebhooks adds the admission webhooks, if enabled.
 func (op *operator) setUpWebhooks(ctx context.Context) error {
-	o, mgr := op.options, op.mgr
+	o := op.options
+	mgr := op.mgr
 	if o.WebhookBindAddress == "0" {
 		return nil
 	}
