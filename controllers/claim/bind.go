@@ -106,7 +106,8 @@ func (s *scope) formerComposite(ctx context.Context, current string) (name strin
 	for i := range composites.Items {
 		composite := &composites.Items[i]
 		if at := boundAt(composite); composite.GetName() != current && isBound(s.claim, composite) && !isTerminating(composite) && !at.Before(latest) {
-			name, latest = composite.GetName(), at
+			name = composite.GetName()
+			latest = at
 		}
 	}
 	return name, nil

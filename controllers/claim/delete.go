@@ -45,8 +45,10 @@ func (s *scope) reconcileDelete(ctx context.Context) (deleted bool, err error) {
 			return false, nil
 		}
 	}
-	err = s.updateClaim(ctx, desired)
-	return err == nil && len(desired.GetFinalizers()) == 0, err
+	if err := s.updateClaim(ctx, desired); err != nil {
+		return false, err
+	}
+	return len(desired.GetFinalizers()) == 0, nil
 }
 
 // liveComposite reads the XR that the claim names from the API server, or returns nil. A cache that

@@ -19,7 +19,8 @@ func (s *scope) compositeSynced() commonv1.Condition {
 	if s.composite == nil {
 		return commonv1.Unknown(commonv1.TypeSynced, commonv1.ReasonWaiting, "Waiting for the deletion of the XR that the claim names.")
 	}
-	synced, name := conditionOf(s.composite, commonv1.TypeSynced), s.composite.GetName()
+	synced := conditionOf(s.composite, commonv1.TypeSynced)
+	name := s.composite.GetName()
 	completed := s.isCompleted(synced) && synced.Reason != commonv1.ReasonReconcilePaused
 	last := conditionOf(s.claim, commonv1.TypeSynced)
 	switch {
@@ -41,8 +42,10 @@ func (s *scope) compositeFailed(last commonv1.Condition) commonv1.Condition {
 	if refusal := xr.RefusalForClaim(conditionOf(s.composite, commonv1.TypeSynced).Message); refusal != "" {
 		c.Message = refusal
 	}
-	isEdit := last.ObservedGeneration != s.claim.GetGeneration() || last.Status != corev1.ConditionTrue && !last.Same(c)
-	if isEdit && isReady(s.claim) || conditionOf(s.composite, commonv1.TypeStalled).Status == corev1.ConditionTrue {
+	editPending := last.Status != corev1.ConditionTrue && !last.Same(c)
+	isEdit := last.ObservedGeneration != s.claim.GetGeneration() || editPending
+	editFailed := isEdit && isReady(s.claim)
+	if editFailed || conditionOf(s.composite, commonv1.TypeStalled).Status == corev1.ConditionTrue {
 		c.Status = corev1.ConditionFalse
 	}
 	return c
@@ -50,7 +53,10 @@ func (s *scope) compositeFailed(last commonv1.Condition) commonv1.Condition {
 
 // isCompleted reports whether a condition of the XR describes its current generation.
 func (s *scope) isCompleted(c commonv1.Condition) bool {
-	return !isTerminating(s.composite) && (c.ObservedGeneration == 0 || c.ObservedGeneration == s.composite.GetGeneration())
+	if isTerminating(s.composite) {
+		return false
+	}
+	return c.ObservedGeneration == 0 || c.ObservedGeneration == s.composite.GetGeneration()
 }
 
 // assessHealth returns Healthy and the progress condition.
@@ -77,7 +83,8 @@ func (s *scope) assessHealth(synced commonv1.Condition) (healthy, progress commo
 	if synced.Reason == commonv1.ReasonCompositeFailed {
 		stalled = conditionOf(s.composite, commonv1.TypeStalled).Reason
 	}
-	if progress = health.Progress(healthy, stalled); progress.Type == commonv1.TypeReconciling && describesComposite(synced) {
+	progress = health.Progress(healthy, stalled)
+	if progress.Type == commonv1.TypeReconciling && describesComposite(synced) {
 		progress.Reason = synced.Reason // It outlasts a pause; see provesBinding.
 	}
 	return healthy, progress
@@ -90,6 +97,9 @@ func describesComposite(c commonv1.Condition) bool {
 // provesBinding reports whether only a bound claim can have the condition. A pause replaces Synced,
 // but keeps the others.
 func provesBinding(c commonv1.Condition) bool {
-	return describesComposite(c) ||
-		c.Status == corev1.ConditionTrue && (c.Type == commonv1.TypeSynced || c.Type == commonv1.TypeReady || c.Type == commonv1.TypeStalled)
+	if describesComposite(c) {
+		return true
+	}
+	needsBinding := c.Type == commonv1.TypeSynced || c.Type == commonv1.TypeReady || c.Type == commonv1.TypeStalled
+	return needsBinding && c.Status == corev1.ConditionTrue
 }

@@ -71,7 +71,9 @@ func (s *scope) depend(ctx context.Context, ref dependency.Reference) (*store.In
 func (s *scope) read(ctx context.Context, informer *store.Informer, ref dependency.Reference) (*unstructured.Unstructured, error) {
 	obj, err := informer.Read(ctx, ref.Namespace, ref.Name)
 	// An XR that exceeds the limits can be corrected only through its claim.
-	if _, unreadable := errors.AsType[*store.UnreadableError](err); unreadable || err == nil && obj == nil {
+	_, unreadable := errors.AsType[*store.UnreadableError](err)
+	notCached := err == nil && obj == nil
+	if unreadable || notCached {
 		obj, err = getLive(ctx, s.config.Dynamic.Resource(informer.Kind().Resource).Namespace(ref.Namespace), ref.Name)
 	}
 	if err != nil {
@@ -108,7 +110,8 @@ func (s *scope) verifyClaim(ctx context.Context) error {
 // replacePlaceholder reads the claim from the API server if the cache has only a placeholder, and
 // sets s.unreadable. Such a claim is not applied to its XR, but its status and deletion need all of it.
 func (s *scope) replacePlaceholder(ctx context.Context) error {
-	if s.unreadable = store.CheckReadable(s.claim); s.unreadable == nil {
+	s.unreadable = store.CheckReadable(s.claim)
+	if s.unreadable == nil {
 		return nil
 	}
 	live, err := getLive(ctx, s.claims, s.claim.GetName())
@@ -118,7 +121,8 @@ func (s *scope) replacePlaceholder(ctx context.Context) error {
 	if live == nil || live.GetResourceVersion() != s.claim.GetResourceVersion() {
 		return errOutdated
 	}
-	s.claim, s.verified = live, true
+	s.claim = live
+	s.verified = true
 	return nil
 }
 
@@ -164,7 +168,8 @@ func (s *scope) updateClaim(ctx context.Context, desired *unstructured.Unstructu
 	if err != nil {
 		return fmt.Errorf("cannot update the claim: %w", writeError(err))
 	}
-	s.claim, s.verified = stored, true
+	s.claim = stored
+	s.verified = true
 	s.handle.Wrote(stored)
 	ref := dependency.Reference{GVK: stored.GroupVersionKind(), Namespace: stored.GetNamespace(), Name: stored.GetName()}
 	s.writes = append(s.writes, dependency.Write{Reference: ref})

@@ -27,7 +27,10 @@ func (r *Reconciler) enqueueOrphans(key types.NamespacedName, claim *unstructure
 			continue
 		}
 		composite := legacy(entry.Object())
-		if composite.GetDeletionTimestamp() == nil && composite.ClaimMissing(claim) != conditionOf(composite.Unstructured, commonv1.TypeClaimMissing).Reason {
+		if composite.GetDeletionTimestamp() != nil {
+			continue
+		}
+		if composite.ClaimMissing(claim) != conditionOf(composite.Unstructured, commonv1.TypeClaimMissing).Reason {
 			composites.Enqueue(entry.Key())
 		}
 	}

@@ -4,7 +4,6 @@
 package claim
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -178,11 +177,14 @@ func (s *scope) reconcile(ctx context.Context) (result string, err error) {
 	case s.claim.GetDeletionTimestamp() != nil:
 		result = "deleting"
 		var gone bool
-		if gone, err = s.reconcileDelete(ctx); gone {
+		gone, err = s.reconcileDelete(ctx)
+		if gone {
 			return result, nil
 		}
 	default:
-		if result, err = "synced", s.reconcileNormal(ctx); err == nil {
+		result = "synced"
+		err = s.reconcileNormal(ctx)
+		if err == nil {
 			synced = s.compositeSynced()
 		}
 	}
@@ -192,7 +194,10 @@ func (s *scope) reconcile(ctx context.Context) (result string, err error) {
 	if err != nil {
 		synced = commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcileError, event.Truncate(err.Error(), maxMessage))
 	}
-	return result, cmp.Or(s.writeStatus(ctx, synced), err)
+	if statusErr := s.writeStatus(ctx, synced); statusErr != nil {
+		return result, statusErr
+	}
+	return result, err
 }
 
 func (s *scope) reconcileNormal(ctx context.Context) error {
@@ -224,7 +229,8 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 	s.handle.Fail()
 	switch {
 	case isOutdated(err):
-		outcome.Result, outcome.Aborted = "outdated", true
+		outcome.Result = "outdated"
+		outcome.Aborted = true
 		return reconcile.Result{RequeueAfter: max(patch.RetryDelay, s.handle.Circuit().Wait)}, nil
 	case apierror.IsWatchStarting(err):
 		outcome.Result = "waiting"

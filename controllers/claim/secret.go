@@ -91,7 +91,8 @@ func (s *scope) readSecret(ctx context.Context, ref dependency.Reference) (*unst
 // A key that a user removes from the XR's Secret leaves the copy too. But if that Secret was deleted
 // and created again, the copy may hold the last value of a key, which is therefore retained.
 func copyOf(source, existing *unstructured.Unstructured) (data, annotations map[string]any) {
-	data, annotations = map[string]any{}, map[string]any{}
+	data = map[string]any{}
+	annotations = map[string]any{}
 	maps.Copy(data, field[map[string]any](source, "data"))
 	maps.Copy(annotations, field[map[string]any](existing, "metadata", "annotations"))
 
@@ -99,8 +100,11 @@ func copyOf(source, existing *unstructured.Unstructured) (data, annotations map[
 	retainedBefore := strings.Split(field[string](existing, "metadata", "annotations", v1.AnnotationRetainedKeys), ",")
 	var retained []string
 	for key, value := range field[map[string]any](existing, "data") {
-		if _, published := data[key]; !published && (!sameSource || slices.Contains(retainedBefore, key)) {
-			data[key], retained = value, append(retained, key)
+		_, published := data[key]
+		fromEarlierSource := !sameSource || slices.Contains(retainedBefore, key)
+		if !published && fromEarlierSource {
+			data[key] = value
+			retained = append(retained, key)
 		}
 	}
 	annotations[v1.AnnotationCopiedFrom] = string(source.GetUID())

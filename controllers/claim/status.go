@@ -44,11 +44,13 @@ func (s *scope) writeStatus(ctx context.Context, synced commonv1.Condition) erro
 		return fmt.Errorf("cannot write the status: %w", err)
 	}
 	s.handle.Wrote(stored)
-	switch {
-	case synced.Same(conditionOf(s.claim, commonv1.TypeSynced)):
-	case synced.Reason == commonv1.ReasonReconcilePaused:
+	if synced.Same(conditionOf(s.claim, commonv1.TypeSynced)) {
+		return nil
+	}
+	switch synced.Reason {
+	case commonv1.ReasonReconcilePaused:
 		s.event(corev1.EventTypeNormal, ReasonPaused, synced.Message)
-	case synced.Reason == commonv1.ReasonReconcileError:
+	case commonv1.ReasonReconcileError:
 		s.event(corev1.EventTypeWarning, s.step, synced.Message)
 	}
 	return nil
@@ -90,7 +92,8 @@ func (s *scope) copyProtectedData(ctx context.Context, status map[string]any) {
 		return
 	}
 	records := legacy(s.claim).Records()
-	if records.ProtectedData = (xr.ProtectedData{}); isBound(s.claim, composite) {
+	records.ProtectedData = xr.ProtectedData{}
+	if isBound(s.claim, composite) {
 		records.ProtectedData = legacy(composite).Records().ProtectedData
 	}
 	xr.SetRecords(status, records)
