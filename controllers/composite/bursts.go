@@ -33,16 +33,26 @@ func classifyComposed(old, current *unstructured.Unstructured) engine.Change {
 // isFirstReconcile reports whether a managed resource is new to its provider, which writes the metadata
 // several times, and then the first conditions.
 func isFirstReconcile(old, current *unstructured.Unstructured) bool {
-	return old == nil || !hasConditions(old) && (hasConditions(current) || reflect.DeepEqual(old.Object["status"], current.Object["status"]))
+	if old == nil {
+		return true
+	}
+	if hasConditions(old) {
+		return false
+	}
+	return hasConditions(current) || reflect.DeepEqual(old.Object["status"], current.Object["status"])
 }
 
 // isSetback reports whether a resource has started to fail or to terminate, which a rollout must learn
 // at once, or may have drifted, which the circuit breaker must count. The API server removes a field
 // from the XR's managed fields when another client changes its value.
 func isSetback(old, current *unstructured.Unstructured) bool {
-	return health.HasFailed(current) && !health.HasFailed(old) ||
-		current.GetDeletionTimestamp() != nil && old.GetDeletionTimestamp() == nil ||
-		!reflect.DeepEqual(appliedFields(old), appliedFields(current))
+	if health.HasFailed(current) && !health.HasFailed(old) {
+		return true
+	}
+	if current.GetDeletionTimestamp() != nil && old.GetDeletionTimestamp() == nil {
+		return true
+	}
+	return !reflect.DeepEqual(appliedFields(old), appliedFields(current))
 }
 
 func appliedFields(obj *unstructured.Unstructured) (sets []any) {

@@ -67,8 +67,10 @@ func historyOutcome(t *model.Values, o report.Outcome) history.Outcome {
 	if t.Selection.Revision != nil {
 		out.Revision = t.Selection.Revision.Name
 	}
+	if o.Err == nil {
+		return out
+	}
 	switch {
-	case o.Err == nil:
 	case o.Ending == report.Deferred && apierror.IsWatchStarting(o.Err):
 		out.Error = messageWatchStarting // the error may name a required resource
 	case o.IsReported() || o.Ending == report.Deferred:

@@ -95,7 +95,8 @@ func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 }
 
 func newReconciler(config Config, c xrController) *Reconciler {
-	return &Reconciler{config: config, controller: c, stores: sharedStores{config.Applier.Forget, config.Runner.Forget, config.History.Forget, config.ForgetCalls}}
+	stores := sharedStores{config.Applier.Forget, config.Runner.Forget, config.History.Forget, config.ForgetCalls}
+	return &Reconciler{config: config, controller: c, stores: stores}
 }
 
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
@@ -126,7 +127,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	request := newRequest(ctx, cluster.NewClient(r.config.Clients, r.config.Settings, handle, stored, resource, epoch), handle, cause)
 	state := r.attachState(handle, request.Client.XR.Before)
 	last := state.refresh
-	request.Memory, request.Refresh = &state.memory, r.startRefresh(&state.refresh, request.Client.XR.Before)
+	request.Memory = &state.memory
+	request.Refresh = r.startRefresh(&state.refresh, request.Client.XR.Before)
 	ctx, recording := r.config.History.Start(ctx, stored, describeTrigger(cause, last, request.Refresh, r.now()))
 	ctx = function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID(), IsBulk: handle.IsBulk})
 	o := r.config.Composer.Reconcile(ctx, request)
@@ -155,7 +157,10 @@ func logStart(ctx context.Context, trigger *engine.Cause) {
 func newRequest(ctx context.Context, c *cluster.Client, handle reconcileHandle, cause *engine.Cause) *composer.Request {
 	x := c.XR.Before
 	request := &composer.Request{
-		Client: c, Engine: handle, Responsive: responsiveCondition(handle.Circuit(), x.GetNamespace()), Unreadable: store.CheckReadable(x.Unstructured),
+		Client:     c,
+		Engine:     handle,
+		Responsive: responsiveCondition(handle.Circuit(), x.GetNamespace()),
+		Unreadable: store.CheckReadable(x.Unstructured),
 	}
 	if request.Unreadable != nil {
 		request.ReadErr = replacePlaceholder(ctx, &c.XR)
@@ -163,7 +168,9 @@ func newRequest(ctx context.Context, c *cluster.Client, handle reconcileHandle, 
 	if cause != nil {
 		const prefix = "a change to "
 		request.Trigger = model.Trigger{
-			Log: prefix + cause.String(), Event: prefix + cause.Describe(x.GetNamespace()), OnXR: cause.Object == keyOf(x) && cause.Kind == x.GroupVersionKind(),
+			Log:   prefix + cause.String(),
+			Event: prefix + cause.Describe(x.GetNamespace()),
+			OnXR:  cause.Object == keyOf(x) && cause.Kind == x.GroupVersionKind(),
 		}
 	}
 	return request
@@ -181,7 +188,9 @@ func replacePlaceholder(ctx context.Context, x *cluster.XR) error {
 		return fmt.Errorf("cannot read the XR: %w", apierror.Stable(err))
 	}
 	cached := x.Before.GetResourceVersion()
-	if x.Before, x.Latest = x.As(live), x.As(live); live.GetResourceVersion() != cached {
+	x.Before = x.As(live)
+	x.Latest = x.As(live)
+	if live.GetResourceVersion() != cached {
 		return apierror.ErrStaleCache
 	}
 	return nil
@@ -189,7 +198,9 @@ func replacePlaceholder(ctx context.Context, x *cluster.XR) error {
 
 // finish passes the outcome to the engine, and schedules the next reconcile.
 func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *composer.Request, o report.Outcome, triggered bool) (reconcile.Result, error) {
-	t, now, writes := &request.Values, r.now(), writesOf(request)
+	t := &request.Values
+	now := r.now()
+	writes := writesOf(request)
 	cacheStale := r.barrier.finish(&t.Results, o, writes) || t.Observed.CacheStale || t.Results.CacheStale
 	deadline := report.Deadline(t, now)
 	state.finish(request, o, now)
@@ -213,10 +224,15 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 
 // writesOf returns the objects that a reconcile has changed, for the circuit breaker.
 func writesOf(request *composer.Request) []dependency.Write {
-	x, wrote := &request.Client.XR, request.Values.Results.Wrote
+	x := &request.Client.XR
+	wrote := request.Values.Results.Wrote
+	if !x.Written {
+		return wrote
+	}
 	// A nested XR with many resources writes its health many times, which is not an update loop.
-	if !x.Written || x.Latest.IsSynced() && !x.DriftCorrected &&
-		reflect.DeepEqual(xr.View(x.Before.WithoutHealth().Unstructured), xr.View(x.Latest.WithoutHealth().Unstructured)) {
+	onlyHealthChanged := x.Latest.IsSynced() && !x.DriftCorrected &&
+		reflect.DeepEqual(xr.View(x.Before.WithoutHealth().Unstructured), xr.View(x.Latest.WithoutHealth().Unstructured))
+	if onlyHealthChanged {
 		return wrote
 	}
 	return append(wrote, dependency.Write{Reference: model.ReferenceTo(x.Before.Unstructured), DriftCorrected: x.DriftCorrected})

@@ -106,7 +106,10 @@ func until(expires, now time.Time) time.Duration {
 func soonest(durations ...time.Duration) time.Duration {
 	var out time.Duration
 	for _, d := range durations {
-		if d > 0 && (out == 0 || d < out) {
+		if d <= 0 {
+			continue
+		}
+		if out == 0 || d < out {
 			out = d
 		}
 	}

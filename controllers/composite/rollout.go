@@ -45,7 +45,8 @@ func (h *policyHandler) Delete(_ context.Context, e event.DeleteEvent, q policyQ
 func (h *policyHandler) Generic(context.Context, event.GenericEvent, policyQueue) {}
 
 func (h *policyHandler) Update(_ context.Context, e event.UpdateEvent, q policyQueue) {
-	before, after := e.ObjectOld.(*v1alpha1.RolloutPolicy), e.ObjectNew.(*v1alpha1.RolloutPolicy)
+	before := e.ObjectOld.(*v1alpha1.RolloutPolicy)
+	after := e.ObjectNew.(*v1alpha1.RolloutPolicy)
 	if before.UID != after.UID {
 		q.Add(changeOf(before))
 		q.Add(changeOf(after))
@@ -70,7 +71,8 @@ func affectedByPolicy(c runningController, before, after *v1alpha1.RolloutPolicy
 	}
 	for _, obj := range store.Summaries(c.XRs()) {
 		x := xr.New(obj, xr.New(obj, false).CompositionRef() == "")
-		if !x.IsSynced() || x.CompositionRef() == after.Spec.CompositionRef.Name && x.CompositionRevisionRef() != after.Status.StableRevision {
+		offStableRevision := x.CompositionRef() == after.Spec.CompositionRef.Name && x.CompositionRevisionRef() != after.Status.StableRevision
+		if !x.IsSynced() || offStableRevision {
 			keys = append(keys, keyOf(x))
 		}
 	}

@@ -96,7 +96,9 @@ func (b *writeBarrier) read(ctx context.Context, kind store.Kind, ref dependency
 		return cached, nil // no such object can exist
 	}
 	ref.GVK = kind.GVK
-	key, text, cachedHash := readScopeOf(ref), ref.String(), versionHash(cached)
+	key := readScopeOf(ref)
+	text := ref.String()
+	cachedHash := versionHash(cached)
 	if hash, ok := b.verified[key][text]; ok && hash == cachedHash {
 		return cached, nil
 	}
@@ -131,7 +133,8 @@ func (b *writeBarrier) finish(results *model.Results, o report.Outcome, writes [
 		delete(b.verified, readScopeOf(write.Reference))
 		delete(b.verified, readScope{kind: write.GVK.GroupKind()})
 	}
-	cacheStale, b.cacheStale = b.cacheStale, false
+	cacheStale = b.cacheStale
+	b.cacheStale = false
 	return cacheStale
 }
 

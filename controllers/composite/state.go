@@ -74,16 +74,20 @@ func (s *xrState) setHeld(n int) {
 func (s *xrState) finish(request *composer.Request, o report.Outcome, now time.Time) {
 	s.setHeld(s.memory.Plan.Deletions.Held())
 	if request.Refresh.BypassCache && request.Values.Results.Complete {
-		s.refresh.requested, s.refresh.lastPoll = false, now
+		s.refresh.requested = false
+		s.refresh.lastPoll = now
 	}
-	s.refresh.reconciled, s.refresh.failed, s.refresh.expires = true, o.NeedsRetry(), request.Values.Desired.Pipeline.Expires
+	s.refresh.reconciled = true
+	s.refresh.failed = o.NeedsRetry()
+	s.refresh.expires = request.Values.Desired.Pipeline.Expires
 }
 
 // setRevision records the selected revision, which may be nil, and reports whether it changed. Restoring a removed
 // reference to the same revision is not a change.
 func (s *xrState) setRevision(selected *v1.CompositionRevision) (changed bool) {
 	if selected != nil {
-		changed, s.revision = s.revision != selected.Name, selected.Name
+		changed = s.revision != selected.Name
+		s.revision = selected.Name
 	}
 	return changed
 }
@@ -108,8 +112,11 @@ type refreshState struct {
 
 // startRefresh decides which cached results a reconcile must not use.
 func (r *Reconciler) startRefresh(s *refreshState, x xr.XR) model.Refresh {
-	now, token := r.now(), x.ReconcileRequestedAt()
-	s.requested = s.requested || token != "" && token != x.LastHandledReconcileAt()
+	now := r.now()
+	token := x.ReconcileRequestedAt()
+	if token != "" && token != x.LastHandledReconcileAt() {
+		s.requested = true
+	}
 	resync := r.config.SyncInterval > 0 && !now.Before(s.nextResync)
 	if resync {
 		s.nextResync = now.Add(untilResync(now, x.GetUID(), r.config.SyncInterval))
@@ -118,7 +125,8 @@ func (r *Reconciler) startRefresh(s *refreshState, x xr.XR) model.Refresh {
 		r.config.Applier.Expire(x.GetUID())
 	}
 	interval, polls := x.PollInterval()
-	return model.Refresh{BypassCache: s.requested || polls && now.Sub(s.lastPoll) >= interval, AlwaysApply: s.requested}
+	pollDue := polls && now.Sub(s.lastPoll) >= interval
+	return model.Refresh{BypassCache: s.requested || pollDue, AlwaysApply: s.requested}
 }
 
 // untilPoll returns the time until the XR's next poll, or zero if it has no poll interval.

@@ -57,7 +57,8 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-definition").
-		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(predicate.Or(specChanged, changeEnded, annotationsChanged))).
+		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{},
+			builder.WithPredicates(predicate.Or(specChanged, changeEnded, annotationsChanged))).
 		Complete(&definitionHandler{withClaims})
 	if err != nil {
 		return fmt.Errorf("cannot watch CompositeResourceDefinitions: %w", err)
@@ -200,9 +201,8 @@ var protectionPolicyKind = v1alpha1.GroupVersion.WithKind(v1alpha1.KindProtectio
 type protectionHandler struct{ enqueuer }
 
 func (h *protectionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	return reconcile.Result{}, h.enqueue(ctx, protectionPolicyKind, req.NamespacedName, func(_ *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
-		return keysOf(xrs)
-	})
+	all := func(_ *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName { return keysOf(xrs) }
+	return reconcile.Result{}, h.enqueue(ctx, protectionPolicyKind, req.NamespacedName, all)
 }
 
 func keysOf(xrs []xr.XR) []types.NamespacedName {
@@ -260,7 +260,7 @@ func (h *revisionHandler) Reconcile(ctx context.Context, req reconcile.Request) 
 	}
 	deleted := err != nil
 	composition := v1.GroupVersion.WithKind(v1.KindComposition)
-	return reconcile.Result{}, h.enqueue(ctx, composition, req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
+	affected := func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		if len(revisions) > 0 && revisions[0].Spec.CompositeTypeRef.GroupVersionKind().GroupKind() != d.GetCompositeGroupVersionKind().GroupKind() {
 			return nil
 		}
@@ -268,7 +268,8 @@ func (h *revisionHandler) Reconcile(ctx context.Context, req reconcile.Request) 
 			return affectedByRevisions(xrs, d, req.Name, nil)
 		}
 		return affectedByRevisions(xrs, d, req.Name, revisions)
-	})
+	}
+	return reconcile.Result{}, h.enqueue(ctx, composition, req.NamespacedName, affected)
 }
 
 // functionHandler enqueues all XRs that use a Function when its endpoint or cache settings change.
@@ -290,7 +291,8 @@ type functionState struct {
 
 // invalidates reports whether responses obtained under last must be refreshed.
 func (s functionState) invalidates(last functionState) bool {
-	return s.target != last.target || s.uncached && !last.uncached || s.ttl != last.ttl
+	cacheTurnedOff := s.uncached && !last.uncached
+	return s.target != last.target || cacheTurnedOff || s.ttl != last.ttl
 }
 
 func (h *functionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
@@ -305,7 +307,8 @@ func (h *functionHandler) Reconcile(ctx context.Context, req reconcile.Request) 
 	same := h.observe(req.Name, now)
 	kind := pkgv1.GroupVersion.WithKind(pkgv1.KindFunction)
 	if pkgv1.IsDigestID(req.Name) {
-		kind.Kind, req.Name = pkgv1.KindFunctionRevision, pkgv1.ExternalRevisionName(req.Name)
+		kind.Kind = pkgv1.KindFunctionRevision
+		req.Name = pkgv1.ExternalRevisionName(req.Name)
 	}
 	return reconcile.Result{}, h.enqueue(ctx, kind, req.NamespacedName, func(_ *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		return usingRevisions(xrs, using, same)
@@ -322,7 +325,8 @@ func (h *functionHandler) functionIDs(ctx context.Context, object client.Object)
 		return []reconcile.Request{request(revision.FunctionID())}
 	}
 	var revisions pkgv1.FunctionRevisionList
-	if err := h.client.List(ctx, &revisions, client.MatchingLabels{pkgv1.LabelParentPackage: object.GetName()}, client.UnsafeDisableDeepCopy); err != nil {
+	ofFunction := client.MatchingLabels{pkgv1.LabelParentPackage: object.GetName()}
+	if err := h.client.List(ctx, &revisions, ofFunction, client.UnsafeDisableDeepCopy); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot list FunctionRevisions", "function", object.GetName())
 	}
 	requests := make([]reconcile.Request, 0, len(revisions.Items)+1)
