@@ -122,7 +122,8 @@ func (c *collector) cachedExcess(ctx context.Context, handle *engine.Reconcile, 
 
 // schedule returns the revisions whose grace period has ended, and the time until the next one ends.
 func (s *collectorState) schedule(excess []v1.CompositionRevision, grace time.Duration) (due []types.UID, wait time.Duration) {
-	now, previous := time.Now(), s.due
+	now := time.Now()
+	previous := s.due
 	s.due = map[types.UID]time.Time{}
 	for _, r := range excess {
 		at, ok := previous[r.UID]

@@ -49,8 +49,11 @@ func (r *reconciler) syncRevisions(ctx context.Context, c *v1.Composition, hash 
 	// The cache may lack this controller's latest writes. It can show that there is nothing to do,
 	// but numbering a revision needs a live read.
 	revisions, err := listRevisions(ctx, r.client, c)
-	if err != nil || planFor(c, hash, revisions).isNoop() && !slices.ContainsFunc(revisions, isOrphan) {
+	if err != nil {
 		return err
+	}
+	if planFor(c, hash, revisions).isNoop() && !slices.ContainsFunc(revisions, isOrphan) {
+		return nil
 	}
 	if revisions, err = listRevisions(ctx, r.live, c); err != nil {
 		return err

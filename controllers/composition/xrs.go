@@ -28,7 +28,8 @@ type listedXR struct {
 // visitLiveXRs visits a consistent list of XRs or claims. They have only their annotations and the
 // fields that select a revision.
 func (c CollectorConfig) visitLiveXRs(ctx context.Context, kind xcrd.Kind, visit func(xr.XR)) error {
-	resource, next := kind.Resource(), ""
+	resource := kind.Resource()
+	next := ""
 	for {
 		var page struct {
 			Metadata metav1.ListMeta `json:"metadata"`
@@ -49,7 +50,8 @@ func (c CollectorConfig) visitLiveXRs(ctx context.Context, kind xcrd.Kind, visit
 			}
 			visit(x)
 		}
-		if next = page.Metadata.Continue; next == "" {
+		next = page.Metadata.Continue
+		if next == "" {
 			return nil
 		}
 	}
@@ -58,7 +60,8 @@ func (c CollectorConfig) visitLiveXRs(ctx context.Context, kind xcrd.Kind, visit
 func isLegacy(kind xcrd.Kind) bool { return kind.XRD.GetScope() == v1.ScopeLegacyCluster }
 
 func (l listedXR) decode(legacy bool) (xr.XR, error) {
-	fields, spec := []string{"crossplane"}, map[string]any{}
+	fields := []string{"crossplane"}
+	spec := map[string]any{}
 	if legacy {
 		fields = []string{"compositionRevisionRef", "compositionRevisionSelector", "compositionUpdatePolicy"}
 	}
