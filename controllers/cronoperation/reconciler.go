@@ -85,10 +85,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	set.SetCondition(commonv1.True(commonv1.TypeScheduling, commonv1.ReasonScheduleActive))
 
 	due, next := parsed.Slots(ptr.Deref(owner.Status.LastScheduleTime, owner.CreationTimestamp).Time, now)
-	if deadline := owner.Spec.StartingDeadlineSeconds; !due.IsZero() && (deadline == nil || now.Unix()-due.Unix() <= *deadline) {
+	deadline := owner.Spec.StartingDeadlineSeconds
+	withinDeadline := deadline == nil || now.Unix()-due.Unix() <= *deadline
+	if !due.IsZero() && withinDeadline {
 		err = r.start(ctx, set, owner, due)
 	}
-	if err := errors.Join(err, set.Commit(ctx, err)); err != nil {
+	commitErr := set.Commit(ctx, err)
+	if err := errors.Join(err, commitErr); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: min(max(next.Sub(r.Clock.Now()), time.Millisecond), maxRequeueDelay)}, nil
