@@ -74,12 +74,16 @@ func (r *reconciler) isUninstalled(ctx context.Context, xrd *v1.CompositeResourc
 	if isOrphan(xrd) {
 		return false, nil
 	}
-	for _, ref := range slices.DeleteFunc(slices.Clone(xrd.OwnerReferences), func(ref metav1.OwnerReference) bool { return !isPackage(ref) }) {
+	for _, ref := range xrd.OwnerReferences {
+		if !isPackage(ref) {
+			continue
+		}
 		owner := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
 		if err := r.live.Get(ctx, client.ObjectKey{Name: ref.Name}, owner); client.IgnoreNotFound(err) != nil {
 			return false, fmt.Errorf("cannot get %s %q, which owns XRD %q: %w", ref.Kind, ref.Name, xrd.Name, apierror.Stable(err))
 		}
-		if owner.UID == ref.UID && (owner.DeletionTimestamp == nil || slices.Contains(owner.Finalizers, metav1.FinalizerOrphanDependents)) {
+		keepsDependents := owner.DeletionTimestamp == nil || slices.Contains(owner.Finalizers, metav1.FinalizerOrphanDependents)
+		if owner.UID == ref.UID && keepsDependents {
 			return false, nil
 		}
 	}

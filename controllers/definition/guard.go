@@ -103,14 +103,17 @@ func (r *reconciler) keepCRD(ctx context.Context, k *kind, refused *refusal) err
 			err = fmt.Errorf("cannot add the operator's status fields to CRD %q: %w", k.crd.Name, err)
 		}
 	}
-	return errors.Join(refused.err, err, r.startIfServed(ctx, k))
+	startErr := r.startIfServed(ctx, k)
+	return errors.Join(refused.err, err, startErr)
 }
 
 // refuseWhileDeleting reports a schema that the CRD of a deleting XRD lacks, so that deleting a refused
 // XRD does not release the deletions that its XRs hold.
 func refuseWhileDeleting(k *kind) {
 	c := k.XRD.Status.GetCondition(commonv1.TypeEstablished)
-	if change, err := schemachange.Compare(k.Kind, k.crd); (err != nil || !change.IsEmpty()) && !k.XRD.HasPendingChange() {
+	change, err := schemachange.Compare(k.Kind, k.crd)
+	schemaMayDiffer := err != nil || !change.IsEmpty()
+	if schemaMayDiffer && !k.XRD.HasPendingChange() {
 		k.setFalse(commonv1.ReasonChangeRefused, "the operator does not apply the new schema of an XRD that is being deleted; "+c.Message)
 	}
 }

@@ -158,7 +158,8 @@ func (h *handoff) acquire(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 // election, it uses only the local clock. A missing Lease must stay missing, because a running
 // shard would recreate it.
 func (h *handoff) holderExpired(ctx context.Context, xrd *v1.CompositeResourceDefinition) (bool, error) {
-	holder, lease := shard.Holder(xrd), &coordinationv1.Lease{}
+	holder := shard.Holder(xrd)
+	lease := &coordinationv1.Lease{}
 	requested := h.clock.Now()
 	err := h.live.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: holder.LeaseName()}, lease)
 	if client.IgnoreNotFound(err) != nil {

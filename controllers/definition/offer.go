@@ -138,7 +138,9 @@ func checkTransfer(kept, moved *kind) error {
 	if !kept.controlsCRD() || moved.crd == nil || moved.controlsCRD() {
 		return nil
 	}
-	if owner := metav1.GetControllerOfNoCopy(moved.crd); moved.IsClaim && (owner == nil || owner.Name != moved.XRD.Name) {
+	owner := metav1.GetControllerOfNoCopy(moved.crd)
+	unrelated := owner == nil || owner.Name != moved.XRD.Name
+	if moved.IsClaim && unrelated {
 		return nil // an unrelated CRD that the claim names collide with
 	}
 	return fmt.Errorf("this XRD controls CRD %q but not CRD %q, so nothing is deleted: give both CRDs the same owner",
@@ -153,6 +155,7 @@ func (r *reconciler) recordOfferEvent(before, xrd *v1.CompositeResourceDefinitio
 	}
 	switch c.Reason {
 	case "", commonv1.ReasonWaitingForCRD:
+		// These states are not worth an event.
 	case commonv1.ReasonWatchingCompositeResourceClaim:
 		event.Record(r.events, xrd, corev1.EventTypeNormal, ReasonOfferClaim, "Offer", "Claims are served and reconciled")
 	case commonv1.ReasonTerminatingCompositeResourceClaim:

@@ -100,7 +100,8 @@ func (r *reconciler) ensureAccess(ctx context.Context, k *kind) (err error) {
 
 // reviewAccess uses an access review, which keeps forbidden requests out of the audit log.
 func (r *reconciler) reviewAccess(ctx context.Context, k *kind) error {
-	group, plural := k.XRD.Spec.Group, k.Names().Plural
+	group := k.XRD.Spec.Group
+	plural := k.Names().Plural
 	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
 		ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: "list", Group: group, Resource: plural},
 	}}
@@ -133,6 +134,9 @@ func setDenied(k *kind, err error) error {
 
 // isTransient reports whether err is expected to clear soon and should be left out of status.
 func isTransient(err error) bool {
-	var d *accessError
-	return patch.IsStale(err) || errors.As(err, &d) && d.transient
+	if patch.IsStale(err) {
+		return true
+	}
+	var denied *accessError
+	return errors.As(err, &denied) && denied.transient
 }

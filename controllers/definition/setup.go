@@ -90,7 +90,9 @@ func (r *reconciler) mapCRDToXRDs(ctx context.Context, crd client.Object) []reco
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot list the XRDs that may offer a claim CRD", "crd", crd.GetName())
 	}
 	for i := range xrds.Items {
-		if xrd := &xrds.Items[i]; xcrd.IsFormerClaimCRD(xrd, crd) || xrd.Spec.ClaimNames != nil && xcrd.ClaimKind(xrd).CRDName() == crd.GetName() {
+		xrd := &xrds.Items[i]
+		offersCRD := xrd.Spec.ClaimNames != nil && xcrd.ClaimKind(xrd).CRDName() == crd.GetName()
+		if offersCRD || xcrd.IsFormerClaimCRD(xrd, crd) {
 			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(xrd)})
 		}
 	}

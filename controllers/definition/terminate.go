@@ -4,7 +4,6 @@
 package definition
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -88,7 +87,8 @@ func (r *reconciler) deleteKind(ctx context.Context, k *kind) (reconcile.Result,
 	remaining, err := r.deleteObjects(ctx, k, version)
 	switch {
 	case apierror.IsWebhookDenial(err):
-		return reconcile.Result{}, errors.Join(err, r.startController(k, version))
+		startErr := r.startController(k, version)
+		return reconcile.Result{}, errors.Join(err, startErr)
 	case apierrors.IsNotFound(err):
 		return reconcile.Result{RequeueAfter: minTerminationRecheck}, nil // the version is not served yet
 	case err != nil:
@@ -96,8 +96,9 @@ func (r *reconciler) deleteKind(ctx context.Context, k *kind) (reconcile.Result,
 	}
 	if remaining > 0 {
 		// The controller removes the finalizers. Start it in case the operator has restarted.
+		err := r.startController(k, version)
 		after := time.Duration(remaining) * time.Millisecond
-		return reconcile.Result{RequeueAfter: min(max(after, minTerminationRecheck), maxTerminationRecheck)}, r.startController(k, version)
+		return reconcile.Result{RequeueAfter: min(max(after, minTerminationRecheck), maxTerminationRecheck)}, err
 	}
 
 	// An object created after this point is not missed: deleting the CRD blocks further creates and
@@ -144,15 +145,20 @@ func (r *reconciler) deleteObjects(ctx context.Context, k *kind, version string)
 		options := metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: ptr.To(obj.GetUID())}}
 		err = objects.Namespace(obj.GetNamespace()).Delete(ctx, obj.GetName(), options)
 		if apierror.IsWebhookDenial(err) {
-			denied = cmp.Or(denied, err) // a later object may be the one that uses this one
-			return nil
+			if denied == nil {
+				denied = err
+			}
+			return nil // Continue, because a later object may be the one that uses this one.
 		}
 		if err == nil || apierrors.IsNotFound(err) || patch.IsStale(err) {
 			return nil
 		}
 		return fmt.Errorf("cannot delete %s %q in namespace %q: %w", k.Noun(), obj.GetName(), obj.GetNamespace(), err)
 	})
-	if err := cmp.Or(err, denied); err != nil {
+	if err == nil {
+		err = denied
+	}
+	if err != nil {
 		return remaining, fmt.Errorf("cannot delete the %ss of XRD %q: %w", k.Noun(), k.XRD.Name, err)
 	}
 	return remaining, nil
