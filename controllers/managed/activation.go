@@ -74,11 +74,13 @@ func (r *policyReconciler) sync(ctx context.Context, policy *extv1alpha1.Managed
 	var inactive []*extv1alpha1.ManagedResourceDefinition
 	policy.Status.Activated = nil
 	for i := range list.Items {
-		switch mrd := &list.Items[i]; {
-		case !policy.Matches(mrd.Name):
-		case mrd.IsActive():
+		mrd := &list.Items[i]
+		if !policy.Matches(mrd.Name) {
+			continue
+		}
+		if mrd.IsActive() {
 			policy.Status.Activated = append(policy.Status.Activated, mrd.Name)
-		default:
+		} else {
 			inactive = append(inactive, mrd)
 		}
 	}

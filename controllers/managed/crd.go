@@ -50,7 +50,8 @@ func renderMetadata(mrd *extv1alpha1.ManagedResourceDefinition) metav1.ObjectMet
 	// Only a package's metadata is copied. An MRD from a GitOps tool carries tracking labels, for which
 	// the tool could prune the CRD.
 	if slices.ContainsFunc(mrd.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == pkgv1.KindProvider }) {
-		crd.Labels, crd.Annotations = mrd.Labels, maps.Clone(mrd.Annotations)
+		crd.Labels = mrd.Labels
+		crd.Annotations = maps.Clone(mrd.Annotations)
 		delete(crd.Annotations, corev1.LastAppliedConfigAnnotation)
 		delete(crd.Annotations, v1alpha1.AnnotationAllowDeletion) // it confirms only the MRD's deletion
 	}
@@ -99,7 +100,9 @@ func (r *definitionReconciler) syncCRD(ctx context.Context, mrd *extv1alpha1.Man
 // getCRD returns the CRD, which has no UID if it does not exist. It reads from the API server only
 // if the cache has a version other than synced, which may be nil.
 func (r *definitionReconciler) getCRD(ctx context.Context, name string, synced *extv1.CustomResourceDefinition) (*extv1.CustomResourceDefinition, error) {
-	key, cached, live := client.ObjectKey{Name: name}, crdMetadata(), &extv1.CustomResourceDefinition{}
+	key := client.ObjectKey{Name: name}
+	cached := crdMetadata()
+	live := &extv1.CustomResourceDefinition{}
 	err := r.client.Get(ctx, key, cached)
 	if synced == nil && apierrors.IsNotFound(err) {
 		return live, nil
@@ -220,7 +223,8 @@ func (r *definitionReconciler) takeOver(ctx context.Context, live, desired *extv
 			return err
 		}
 	}
-	current, next := metav1.GetControllerOfNoCopy(live), metav1.GetControllerOfNoCopy(desired)
+	current := metav1.GetControllerOfNoCopy(live)
+	next := metav1.GetControllerOfNoCopy(desired)
 	if current != nil && next != nil && current.UID != next.UID {
 		current.Controller = ptr.To(false)
 	}
@@ -238,7 +242,8 @@ func (r *definitionReconciler) applyCRD(ctx context.Context, desired *extv1.Cust
 		return nil, fmt.Errorf("cannot encode the CRD: %w", err)
 	}
 	stored := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: desired.Name}}
-	if err := r.client.Patch(ctx, stored, client.RawPatch(types.ApplyPatchType, body), client.FieldOwner(crdFieldManager), client.ForceOwnership); err != nil {
+	apply := client.RawPatch(types.ApplyPatchType, body)
+	if err := r.client.Patch(ctx, stored, apply, client.FieldOwner(crdFieldManager), client.ForceOwnership); err != nil {
 		return nil, fmt.Errorf("cannot apply the CRD: %w", apierror.Stable(err))
 	}
 	return stored, nil
@@ -280,7 +285,9 @@ func (r *definitionReconciler) dryRunCRD(ctx context.Context, mrd *extv1alpha1.M
 		return err
 	}
 	before := crd.DeepCopy()
-	crd.Spec, crd.Labels, crd.Annotations = desired.Spec, labels.Merge(crd.Labels, desired.Labels), labels.Merge(crd.Annotations, desired.Annotations)
+	crd.Spec = desired.Spec
+	crd.Labels = labels.Merge(crd.Labels, desired.Labels)
+	crd.Annotations = labels.Merge(crd.Annotations, desired.Annotations)
 	if equality.Semantic.DeepEqual(before, crd) {
 		return nil
 	}

@@ -61,7 +61,8 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 
 // establish applies the CRD of an active MRD. It returns the Established condition even on error.
 func (r *definitionReconciler) establish(ctx context.Context, mrd *extv1alpha1.ManagedResourceDefinition) (commonv1.Condition, error) {
-	const established, pending = commonv1.TypeEstablished, commonv1.ReasonPendingManagedResource
+	const established = commonv1.TypeEstablished
+	const pending = commonv1.ReasonPendingManagedResource
 	if mrd.DeletionTimestamp != nil {
 		return commonv1.False(established, commonv1.ReasonTerminatingManagedResource, "The definition is being deleted"), nil
 	}

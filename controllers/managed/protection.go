@@ -113,7 +113,8 @@ func (r *protectionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 // subjectOf returns the Provider to protect while the CRD has objects, and the resource to list. The
 // Provider is empty if the CRD does not define managed resources, or its MRD is paused.
 func (r *protectionReconciler) subjectOf(ctx context.Context, crd *metav1.PartialObjectMetadata) (string, schema.GroupVersionResource, error) {
-	key, resource := client.ObjectKeyFromObject(crd), schema.ParseGroupResource(crd.Name).WithVersion("")
+	key := client.ObjectKeyFromObject(crd)
+	resource := schema.ParseGroupResource(crd.Name).WithVersion("")
 	mrd := &extv1alpha1.ManagedResourceDefinition{}
 	err := r.client.Get(ctx, key, mrd)
 	if client.IgnoreNotFound(err) != nil || isPaused(mrd) {
@@ -122,7 +123,8 @@ func (r *protectionReconciler) subjectOf(ctx context.Context, crd *metav1.Partia
 	provider := r.providerOf(ctx, mrd)
 	if err != nil {
 		// The CRD outlives its MRD if a revision owns it, and is still deleted with the Provider.
-		if provider = r.providerOf(ctx, crd); provider == "" || !r.hadDefinition(ctx, crd) {
+		provider = r.providerOf(ctx, crd)
+		if provider == "" || !r.hadDefinition(ctx, crd) {
 			return "", resource, nil
 		}
 		live := &extv1.CustomResourceDefinition{}
@@ -137,10 +139,12 @@ func (r *protectionReconciler) subjectOf(ctx context.Context, crd *metav1.Partia
 // hadDefinition distinguishes a CRD whose MRD was deleted from a provider's other CRDs, such as that
 // of its ProviderConfigs.
 func (r *protectionReconciler) hadDefinition(ctx context.Context, crd *metav1.PartialObjectMetadata) bool {
-	return r.client.Get(ctx, client.ObjectKey{Name: usageName(crd.Name)}, &protectionv1beta1.ClusterUsage{}) == nil ||
-		slices.ContainsFunc(r.controllerOf(ctx, crd).Status.ObjectRefs, func(ref pkgv1.ObjectReference) bool {
-			return ref.Kind == extv1alpha1.ManagedResourceDefinitionKind && ref.Name == crd.Name
-		})
+	if err := r.client.Get(ctx, client.ObjectKey{Name: usageName(crd.Name)}, &protectionv1beta1.ClusterUsage{}); err == nil {
+		return true
+	}
+	return slices.ContainsFunc(r.controllerOf(ctx, crd).Status.ObjectRefs, func(ref pkgv1.ObjectReference) bool {
+		return ref.Kind == extv1alpha1.ManagedResourceDefinitionKind && ref.Name == crd.Name
+	})
 }
 
 // controllerOf returns the read-only revision that controls the object, or an empty revision.
@@ -198,7 +202,8 @@ func (r *protectionReconciler) protect(ctx context.Context, crd *metav1.PartialO
 	usage.SetName(usageName(crd.Name))
 	usage.SetLabels(map[string]string{labelProtection: "true", pkgv1.LabelParentPackage: labelValue(provider), labelDefinition: labelValue(crd.Name)})
 	usage.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: crdKind.GroupVersion().String(), Kind: crdKind.Kind, Name: crd.Name, UID: crd.UID}})
-	if err := r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(usage), client.FieldOwner(protectionFieldManager), client.ForceOwnership); err != nil {
+	request := client.ApplyConfigurationFromUnstructured(usage)
+	if err := r.client.Apply(ctx, request, client.FieldOwner(protectionFieldManager), client.ForceOwnership); err != nil {
 		return fmt.Errorf("cannot apply ClusterUsage %q: %w", usageName(crd.Name), err)
 	}
 	return nil

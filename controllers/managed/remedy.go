@@ -24,6 +24,7 @@ func Remedy(ctx context.Context, reader client.Reader, kind schema.GroupKind) st
 	for i := range list.Items {
 		switch mrd := &list.Items[i]; {
 		case mrd.Spec.Group != kind.Group || mrd.Spec.Names.Kind != kind.Kind:
+			continue
 		case mrd.IsActive():
 			return fmt.Sprintf("ManagedResourceDefinition %q is active, but its CRD is not established: check its conditions", mrd.Name)
 		default:

@@ -91,7 +91,8 @@ func StripDefinition(object any) (_ any, err error) {
 	if err != nil {
 		return nil, err
 	}
-	mrd.Spec.Conversion, mrd.Spec.ConnectionDetails = nil, nil
+	mrd.Spec.Conversion = nil
+	mrd.Spec.ConnectionDetails = nil
 	for i, v := range mrd.Spec.Versions {
 		mrd.Spec.Versions[i] = extv1alpha1.ManagedResourceVersion{Name: v.Name, Served: v.Served, Storage: v.Storage}
 	}
