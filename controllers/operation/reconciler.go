@@ -116,7 +116,8 @@ func (r *reconciler) observeFinished(ctx context.Context, op *opsv1alpha1.Operat
 
 // run makes an attempt and stores its result.
 func (r *reconciler) run(ctx context.Context, op *opsv1alpha1.Operation) (reconcile.Result, error) {
-	a, start := &attempt{Config: r.Config, op: op}, time.Now()
+	a := &attempt{Config: r.Config, op: op}
+	start := time.Now()
 	switch err := a.run(ctx); {
 	case err == nil:
 		setConditions(op,
@@ -202,6 +203,7 @@ func reportProgress(op *opsv1alpha1.Operation) {
 	var progress commonv1.Condition
 	switch c := op.Status.GetCondition(commonv1.TypeSucceeded); c.Status {
 	case corev1.ConditionTrue:
+		// An Operation that succeeded is neither stalled nor reconciling.
 	case corev1.ConditionFalse:
 		progress = commonv1.Stalled(commonv1.ReasonPipelineError, c.Message)
 	default:

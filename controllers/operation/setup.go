@@ -71,7 +71,8 @@ func Setup(mgr ctrl.Manager, c Config) error {
 				r.cancel(e.ObjectOld.GetUID())
 			}
 			op, ok := e.ObjectNew.(*opsv1alpha1.Operation)
-			return recreated || ok && !op.IsActive() && op.Status.ObservedGeneration != op.Generation
+			editedWhileInactive := ok && !op.IsActive() && op.Status.ObservedGeneration != op.Generation
+			return recreated || editedWhileInactive
 		},
 		DeleteFunc: func(e ctrlevent.DeleteEvent) bool {
 			r.cancel(e.Object.GetUID())

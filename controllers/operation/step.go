@@ -50,7 +50,8 @@ func (a *attempt) setOutput(step string, output any) error {
 	steps := slices.Clone(a.op.Status.Pipeline)
 	i := slices.IndexFunc(steps, func(s opsv1alpha1.PipelineStepStatus) bool { return s.Step == step })
 	if i < 0 {
-		i, steps = len(steps), append(steps, opsv1alpha1.PipelineStepStatus{Step: step})
+		i = len(steps)
+		steps = append(steps, opsv1alpha1.PipelineStepStatus{Step: step})
 	}
 	steps[i].Output = &runtime.RawExtension{Raw: raw}
 	size := 0
