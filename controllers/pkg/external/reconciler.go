@@ -58,7 +58,8 @@ func (r *reconciler) report(ctx context.Context, id string, owners []client.Obje
 	if patch.IsStale(err) {
 		return err
 	}
-	name, message := pkgv1.ExternalRevisionName(id), ""
+	name := pkgv1.ExternalRevisionName(id)
+	message := ""
 	if err != nil {
 		err = fmt.Errorf("cannot write FunctionRevision %q for %s: %w", name, id, err)
 		for _, owner := range owners {
@@ -78,7 +79,8 @@ func (r *reconciler) report(ctx context.Context, id string, owners []client.Obje
 // message removes the condition. If several digests of a pipeline fail, the first keeps the condition.
 func (r *reconciler) setInstalled(ctx context.Context, owner client.Object, revision, message string) error {
 	current := statusOf(owner).GetCondition(commonv1.TypeInstalled).Message
-	if current == message || current != "" && !strings.Contains(current, revision) {
+	reportsOtherRevision := current != "" && !strings.Contains(current, revision)
+	if current == message || reportsOtherRevision {
 		return nil
 	}
 	changed := owner.DeepCopyObject().(client.Object)
@@ -99,7 +101,8 @@ func statusOf(owner client.Object) *commonv1.ConditionedStatus {
 
 // listOwners returns the objects that name each digest of the parent. They must not be modified.
 func (r *reconciler) listOwners(ctx context.Context, parent string) (map[string][]client.Object, error) {
-	revisions, operations := &v1.CompositionRevisionList{}, &opsv1alpha1.OperationList{}
+	revisions := &v1.CompositionRevisionList{}
+	operations := &opsv1alpha1.OperationList{}
 	options := []client.ListOption{client.MatchingFields{parentIndex: parent}, client.UnsafeDisableDeepCopy}
 	err := r.Client.List(ctx, revisions, options...)
 	if r.Operations {
@@ -128,10 +131,14 @@ func (r *reconciler) listOwners(ctx context.Context, parent string) (map[string]
 // ensureRevision creates or activates the digest's revision, and adds the owners. The garbage
 // collector removes the references to deleted owners.
 func (r *reconciler) ensureRevision(ctx context.Context, id string, owners []client.Object) error {
-	name, parent, revision := pkgv1.ExternalRevisionName(id), pkgv1.FunctionName(id), &pkgv1.FunctionRevision{}
+	name := pkgv1.ExternalRevisionName(id)
+	parent := pkgv1.FunctionName(id)
+	revision := &pkgv1.FunctionRevision{}
 	switch err := r.Client.Get(ctx, client.ObjectKey{Name: name}, revision); {
 	case apierrors.IsNotFound(err):
-		revision.Name, revision.Spec.Image, revision.Spec.Revision = name, id, 1
+		revision.Name = name
+		revision.Spec.Image = id
+		revision.Spec.Revision = 1
 		revision.Spec.TLSServerSecretName = new(name + "-tls-server")
 	case err != nil:
 		return err
@@ -163,7 +170,8 @@ func (r *reconciler) syncParent(ctx context.Context, name string, needed bool) e
 	fn := &pkgv1.Function{}
 	err := r.Client.Get(ctx, client.ObjectKey{Name: name}, fn)
 	if apierrors.IsNotFound(err) && needed {
-		fn.Name, fn.Annotations = name, map[string]string{pkgv1.AnnotationDigestParent: "true"}
+		fn.Name = name
+		fn.Annotations = map[string]string{pkgv1.AnnotationDigestParent: "true"}
 		return patch.MarkStale(r.Client.Create(ctx, fn))
 	}
 	if err != nil || fn.DeletionTimestamp != nil {

@@ -29,7 +29,8 @@ func (r *reconciler) syncFunction(ctx context.Context, fn *pkgv1.Function) (time
 	for _, revision := range external {
 		fn.Status.ExternalRevisionRefs = append(fn.Status.ExternalRevisionRefs, corev1.LocalObjectReference{Name: revision.GetName()})
 	}
-	if fn.Spec.Package != "" || r.AllowDevelopment && isDevelopment(fn) {
+	inDevelopment := r.AllowDevelopment && isDevelopment(fn)
+	if fn.Spec.Package != "" || inDevelopment {
 		return r.sync(ctx, fn)
 	}
 	r.reportExternal(fn, external)

@@ -126,5 +126,8 @@ func isServing(revision pkgv1.Revision) bool {
 	if fn, ok := revision.(*pkgv1.FunctionRevision); ok {
 		return pkgreconcile.IsActive(fn) && fn.Status.Endpoint != ""
 	}
-	return pkgreconcile.IsActive(revision) && (pkgreconcile.IsEstablished(revision) || len(revision.CommonStatus().ObjectRefs) > 0)
+	if !pkgreconcile.IsActive(revision) {
+		return false
+	}
+	return pkgreconcile.IsEstablished(revision) || len(revision.CommonStatus().ObjectRefs) > 0
 }

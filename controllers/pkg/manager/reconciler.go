@@ -36,7 +36,7 @@ const (
 
 type reconciler struct{ Config }
 
-// Reconcile ensures that the package has a revision for its spec, and retires the other revisions.
+// Reconcile ensures that the package has a revision for its spec, and deactivates the others.
 func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	pkg := r.Kind.NewPackage()
 	if err := r.Client.Get(ctx, req.NamespacedName, pkg); err != nil || pkg.GetDeletionTimestamp() != nil {
@@ -117,10 +117,14 @@ func (r *reconciler) resolve(ctx context.Context, pkg pkgv1.Package, current pkg
 		return image, nil
 	}
 	content, err := pkgreconcile.Pull(ctx, r.Puller, r.Client, r.Kind, request)
-	switch {
-	case err == nil:
+	if err == nil {
 		return resolvedImage{digest: content.Digest, config: content.Config}, nil
-	case current != nil && errors.Is(err, xpkg.ErrUnavailable) && (config.Verification == nil || wasVerified(pkg, config)):
+	}
+	if current == nil || !errors.Is(err, xpkg.ErrUnavailable) {
+		return resolvedImage{}, err
+	}
+	// The current revision outlasts a registry outage, unless its signature is still unverified.
+	if config.Verification == nil || wasVerified(pkg, config) {
 		image.outage = err
 		return image, nil
 	}

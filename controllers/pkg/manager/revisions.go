@@ -118,7 +118,8 @@ func upToDateRevision(pkg pkgv1.Package, revisions []pkgv1.Revision) pkgv1.Revis
 }
 
 func copySettings(revision pkgv1.Revision, pkg pkgv1.Package) {
-	from, to := pkg.CommonSpec().DeepCopy(), revision.CommonSpec()
+	from := pkg.CommonSpec().DeepCopy()
+	to := revision.CommonSpec()
 	to.Image = from.Package
 	to.PackagePullPolicy = from.PackagePullPolicy
 	to.PackagePullSecrets = from.PackagePullSecrets
@@ -136,7 +137,9 @@ func copySettings(revision pkgv1.Revision, pkg pkgv1.Package) {
 func (r *reconciler) ensureRevision(
 	ctx context.Context, pkg pkgv1.Package, revisions []pkgv1.Revision, current pkgv1.Revision, digest string,
 ) (pkgv1.Revision, error) {
-	if recorded := digestOf(current); current == nil || recorded != "" && digest != "" && recorded != digest {
+	recorded := digestOf(current)
+	digestChanged := recorded != "" && digest != "" && recorded != digest
+	if current == nil || digestChanged {
 		current = cmp.Or(named(revisions, revisionName(pkg, digest)), named(revisions, uniqueRevisionName(pkg, digest)))
 	}
 	if current == nil {
@@ -160,7 +163,8 @@ func (r *reconciler) createRevision(ctx context.Context, pkg pkgv1.Package, othe
 	revision.SetFinalizers([]string{pkgv1.FinalizerRevision})
 	setParent(revision, pkg)
 	configure(revision, pkg, others, digest)
-	if pkgreconcile.IsAutomatic(pkg) && (r.Kind == pkgv1.Functions || !slices.ContainsFunc(others, pkgreconcile.IsActive)) {
+	canActivateNow := r.Kind == pkgv1.Functions || !slices.ContainsFunc(others, pkgreconcile.IsActive)
+	if pkgreconcile.IsAutomatic(pkg) && canActivateNow {
 		revision.CommonSpec().DesiredState = pkgv1.RevisionActive
 	}
 	err = r.Client.Create(ctx, revision)
@@ -214,7 +218,8 @@ func uniqueRevisionName(pkg pkgv1.Package, digest string) string {
 // packages have the same image and the same first 50 characters. If the cache lacks that revision,
 // the create fails and is retried.
 func (r *reconciler) newRevisionName(ctx context.Context, pkg pkgv1.Package, digest string) (string, error) {
-	name, holder := revisionName(pkg, digest), r.Kind.NewRevision()
+	name := revisionName(pkg, digest)
+	holder := r.Kind.NewRevision()
 	err := r.Client.Get(ctx, client.ObjectKey{Name: name}, holder)
 	if client.IgnoreNotFound(err) != nil {
 		return "", fmt.Errorf("cannot get %s %q: %w", r.Kind.RevisionName, name, err)

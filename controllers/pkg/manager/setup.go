@@ -91,7 +91,8 @@ var ownersChanged = predicate.Funcs{
 // providersInControl maps an MRD to its Providers once its revision controls all its MRDs. A reconcile
 // for each of hundreds of MRDs could query the registry as often.
 func (r *reconciler) providersInControl(ctx context.Context, mrd client.Object) []reconcile.Request {
-	owner, revision := metav1.GetControllerOfNoCopy(mrd), r.Kind.NewRevision()
+	owner := metav1.GetControllerOfNoCopy(mrd)
+	revision := r.Kind.NewRevision()
 	if owner == nil || r.Client.Get(ctx, client.ObjectKey{Name: owner.Name}, revision, client.UnsafeDisableDeepCopy) != nil ||
 		!pkgreconcile.IsActive(revision) || r.isTakingControl(ctx, revision) {
 		return nil

@@ -48,7 +48,8 @@ func (r *reconciler) report(ctx context.Context, pkg pkgv1.Package, current pkgv
 		installed = appendMessage(installed, developmentIgnored)
 	}
 	progress := progressOf(healthy, pkgreconcile.CurrentCondition(current, commonv1.TypeStalled).Reason)
-	setStatus(pkg, installed, healthy, cmp.Or(progress, r.xrdProgress(ctx, current)))
+	ofXRDs := r.xrdProgress(ctx, current)
+	setStatus(pkg, installed, healthy, cmp.Or(progress, ofXRDs))
 }
 
 const developmentIgnored = "the annotation " + pkgv1.AnnotationRuntime + " is ignored, since the operator was started without --allow-development-functions"
@@ -101,7 +102,9 @@ func reportDevelopment(pkg pkgv1.Package) {
 
 // revisionHealth returns the package's Healthy condition. As in Crossplane, it is never Unknown.
 func (r *reconciler) revisionHealth(ctx context.Context, current pkgv1.Revision, installed commonv1.Condition, others []pkgv1.Revision) commonv1.Condition {
-	problem := cmp.Or(r.revisionProblem(current), r.definitionProblem(ctx, current))
+	ofRevision := r.revisionProblem(current)
+	ofDefinitions := r.definitionProblem(ctx, current)
+	problem := cmp.Or(ofRevision, ofDefinitions)
 	if installed.Status != corev1.ConditionTrue && pkgreconcile.IsEstablished(current) {
 		problem = installed.Message
 	}
@@ -196,7 +199,8 @@ func progressOf(healthy commonv1.Condition, stalledReason string) commonv1.Condi
 
 // setStatus sets the conditions of the package's generation.
 func setStatus(pkg pkgv1.Package, installed, healthy, progress commonv1.Condition) {
-	status, generation := pkg.CommonStatus(), pkg.GetGeneration()
+	status := pkg.CommonStatus()
+	generation := pkg.GetGeneration()
 	status.SetConditions(installed.WithObservedGeneration(generation), healthy.WithObservedGeneration(generation))
 	status.Observe(generation, progress)
 }

@@ -83,8 +83,15 @@ func isAsResolved(fn *pkgv1.Function) bool {
 	if preferred, unique := pkgreconcile.Names(source); fn.Name != preferred && fn.Name != unique {
 		return false
 	}
-	return len(fn.ManagedFields) > 0 && !slices.ContainsFunc(fn.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
-		resolver := e.Manager == fieldManager || e.Manager == v1.ClientSideManager && version.Tag == ""
-		return e.Subresource == "" && (!resolver || e.Operation != metav1.ManagedFieldsOperationUpdate)
-	})
+	for _, e := range fn.ManagedFields {
+		if e.Subresource != "" {
+			continue
+		}
+		byCrossplaneResolver := e.Manager == v1.ClientSideManager && version.Tag == ""
+		byResolver := e.Manager == fieldManager || byCrossplaneResolver
+		if !byResolver || e.Operation != metav1.ManagedFieldsOperationUpdate {
+			return false
+		}
+	}
+	return len(fn.ManagedFields) > 0
 }

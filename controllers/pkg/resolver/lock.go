@@ -79,7 +79,8 @@ func setResolved(lock *pkgv1beta1.Lock, graph *pkggraph.Graph, bySource map[stri
 		lock.Status.Conditions = nil
 		return
 	}
-	problems, unsatisfied := graph.Cycles(), graph.Unsatisfied()
+	problems := graph.Cycles()
+	unsatisfied := graph.Unsatisfied()
 	current := lock.Status.GetCondition(commonv1.TypeResolved)
 	reported := strings.Split(current.Message, "\n")
 	for _, source := range unsatisfied {

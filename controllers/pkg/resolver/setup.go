@@ -83,7 +83,8 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		})
 	for _, kind := range pkgv1.PackageKinds() {
 		locks.Watches(kind.NewRevision(), enqueueLock, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
-		dependencies.Watches(kind.NewPackage(), enqueueSources).Watches(kind.NewRevision(), enqueueSources, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
+		dependencies.Watches(kind.NewPackage(), enqueueSources)
+		dependencies.Watches(kind.NewRevision(), enqueueSources, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
 	}
 	err := errors.Join(
 		locks.Complete(patch.RequeueStale(&lockReconciler{Config: c, results: results})),

@@ -59,7 +59,10 @@ func (r *dependencyReconciler) loadState(ctx context.Context, reader client.Read
 func (s *state) isSatisfied(source string) bool {
 	requirements := s.Requirements(source)
 	version, installed := s.Version(source)
-	return len(requirements) == 0 || installed && requirements.SatisfiedBy(version)
+	if len(requirements) == 0 {
+		return true
+	}
+	return installed && requirements.SatisfiedBy(version)
 }
 
 // nameHolders returns the packages whose names a new package of the kind must avoid. For a Provider

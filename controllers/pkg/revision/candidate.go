@@ -37,7 +37,8 @@ func (r *reconciler) check(ctx context.Context, revision pkgv1.Revision, content
 	}
 	_, err = r.syncs.run(revision, "check", r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
 		e := r.newEstablisher(active, server)
-		e.candidate, server.optional = true, true
+		e.candidate = true
+		server.optional = true
 		_, err := e.dryRun(ctx, content)
 		return nil, err
 	})

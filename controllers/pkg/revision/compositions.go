@@ -4,7 +4,6 @@
 package revision
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,7 +41,8 @@ func (e *establisher) writeInOrder(ctx context.Context, targets []*target) error
 	if xrdChanged && len(compositions) > 0 {
 		// A timeout is reported below, for the XRDs that have Compositions.
 		_ = wait.PollUntilContextTimeout(ctx, establishPollInterval, establishTimeout, true, func(ctx context.Context) (bool, error) {
-			return !slices.ContainsFunc(xrds, func(xrd *target) bool { return e.checkEstablished(ctx, xrd) != nil }), nil
+			isPending := func(xrd *target) bool { return e.checkEstablished(ctx, xrd) != nil }
+			return !slices.ContainsFunc(xrds, isPending), nil
 		})
 	}
 	var ready []*target
@@ -50,19 +50,30 @@ func (e *establisher) writeInOrder(ctx context.Context, targets []*target) error
 	for _, t := range compositions {
 		t.outdated = t.outdated || xrdChanged // it may need a reference to a new CRD
 		if err := e.checkXRDs(ctx, t, xrds); err != nil && t.outdated {
-			held = cmp.Or(held, fmt.Errorf("cannot establish Composition %q yet: %w", t.source.Name, err))
+			if held == nil {
+				held = fmt.Errorf("cannot establish Composition %q yet: %w", t.source.Name, err)
+			}
 			continue
 		}
 		ready = append(ready, t)
 	}
-	return cmp.Or(e.writeAll(ctx, e.Client, ready), held)
+	if err := e.writeAll(ctx, e.Client, ready); err != nil {
+		return err
+	}
+	return held
 }
 
 // checkXRDs returns an error unless the Composition's own XRD is established, and also every XRD that
 // has changed. The Composition may compose or require their XRs, and expect the new schema.
 func (e *establisher) checkXRDs(ctx context.Context, composition *target, xrds []*target) error {
 	for _, xrd := range xrds {
-		if err := e.checkEstablished(ctx, xrd); err != nil && (xrd.xrKind == composition.xrKind || xrd.generation > 1 || errors.Is(err, errRefused)) {
+		err := e.checkEstablished(ctx, xrd)
+		if err == nil {
+			continue
+		}
+		isOwn := xrd.xrKind == composition.xrKind
+		hasChanged := xrd.generation > 1 || errors.Is(err, errRefused)
+		if isOwn || hasChanged {
 			return err
 		}
 	}
@@ -109,7 +120,8 @@ func (e *establisher) addCRDOwner(ctx context.Context, composition *unstructured
 	if err := e.Client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
 		return err
 	}
-	kind, pkg := xrKindOf(composition), metav1.GetControllerOfNoCopy(e.revision)
+	kind := xrKindOf(composition)
+	pkg := metav1.GetControllerOfNoCopy(e.revision)
 	i := slices.IndexFunc(xrds.Items, func(xrd v1.CompositeResourceDefinition) bool {
 		return xrd.GetCompositeGroupVersionKind().GroupKind() == kind && isOwnedBy(&xrd, pkg.UID)
 	})

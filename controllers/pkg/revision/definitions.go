@@ -65,7 +65,8 @@ func (e *establisher) skipUnchanged(ctx context.Context, targets []*target) erro
 	definitions, err := e.listMetadata(ctx, extv1alpha1.GroupVersion.WithKind(kindMRD))
 	for _, t := range targets {
 		if live := definitions[t.source.Name]; live != nil && e.isOwnedByPackage(live) && e.isUnchanged(ctx, t.source, live) {
-			t.outdated, t.ref = false, pkgv1.ObjectReference{APIVersion: extv1alpha1.GroupVersion.String(), Kind: kindMRD, Name: live.Name, UID: new(live.UID)}
+			t.outdated = false
+			t.ref = pkgv1.ObjectReference{APIVersion: extv1alpha1.GroupVersion.String(), Kind: kindMRD, Name: live.Name, UID: new(live.UID)}
 		}
 	}
 	return err
@@ -97,7 +98,8 @@ func (e *establisher) renderWithoutVersions(source xpkg.Object) (_ *unstructured
 	if err := json.Unmarshal(source.JSON, mrd); err != nil {
 		return nil, nil, err
 	}
-	versions, mrd.Spec.Versions = mrd.Spec.Versions, nil
+	versions = mrd.Spec.Versions
+	mrd.Spec.Versions = nil
 	if source.JSON, err = json.Marshal(mrd); err != nil {
 		return nil, nil, err
 	}
@@ -120,7 +122,8 @@ func (e *establisher) hasMetadata(live, desired metav1.Object) bool {
 // hasState is false if the package activates the MRD, as in setState.
 func (e *establisher) hasState(cached *extv1alpha1.ManagedResourceDefinition, desired *unstructured.Unstructured) bool {
 	state, _, _ := unstructured.NestedString(desired.Object, "spec", "state")
-	return cached.IsActive() || e.safeStart && state != string(extv1alpha1.StateActive)
+	leftInactive := e.safeStart && state != string(extv1alpha1.StateActive)
+	return cached.IsActive() || leftInactive
 }
 
 // hasSpec accepts either valid CA bundle. It modifies desired.

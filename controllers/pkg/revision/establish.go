@@ -116,8 +116,13 @@ func (e *establisher) dryRun(ctx context.Context, content *xpkg.Package) ([]*tar
 		return nil, err
 	}
 	targets := e.targets(ctx, objects)
-	if err := cmp.Or(e.skipUnchanged(ctx, targets), e.listPolicies(ctx)); err != nil {
-		return nil, err
+	skipErr := e.skipUnchanged(ctx, targets)
+	listErr := e.listPolicies(ctx)
+	if skipErr != nil {
+		return nil, skipErr
+	}
+	if listErr != nil {
+		return nil, listErr
 	}
 	return targets, e.writeAll(ctx, client.NewDryRunClient(e.Client), targets)
 }
@@ -158,7 +163,8 @@ func (e *establisher) targets(ctx context.Context, objects []xpkg.Object) []*tar
 // isNewDefinition reports whether the object is a CRD or an MRD, and the cache has neither.
 func (e *establisher) isNewDefinition(ctx context.Context, object xpkg.Object) bool {
 	key := client.ObjectKey{Name: object.Name}
-	return (object.Kind == kindCRD || object.Kind == kindMRD) &&
+	isDefinition := object.Kind == kindCRD || object.Kind == kindMRD
+	return isDefinition &&
 		apierrors.IsNotFound(e.Client.Get(ctx, key, &extv1alpha1.ManagedResourceDefinition{})) &&
 		apierrors.IsNotFound(e.Client.Get(ctx, key, crdMetadata()))
 }
@@ -191,7 +197,8 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 	}
 	if !pkgreconcile.IsActive(e.revision) {
 		// A reference to an object that is not the package's would delete it with the package.
-		if t.outdated = e.isOwnedByPackage(live); !t.outdated {
+		t.outdated = e.isOwnedByPackage(live)
+		if !t.outdated {
 			return nil
 		}
 		return patch.Object(ctx, writer, live, func() { live.SetOwnerReferences(owners(live, e.revision)) })
@@ -202,7 +209,8 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 	switch {
 	case !exists:
 		err = patch.MarkStale(writer.Create(ctx, desired))
-		t.ref.UID, t.absent = ptr.To(desired.GetUID()), err == nil
+		t.ref.UID = ptr.To(desired.GetUID())
+		t.absent = err == nil
 	case isUpToDate(desired, live):
 		t.outdated = false
 	default:
@@ -296,7 +304,8 @@ func forEach[T any](ctx context.Context, items []T, do func(T) error) error {
 	group.SetLimit(concurrency)
 	for i := 0; i < len(items) && !failed.Load(); i++ {
 		group.Go(func() error {
-			if errs[i] = withRequestSlot(ctx, func() error { return do(items[i]) }); errs[i] != nil {
+			errs[i] = withRequestSlot(ctx, func() error { return do(items[i]) })
+			if errs[i] != nil {
 				failed.Store(true)
 			}
 			return errs[i]
@@ -305,7 +314,17 @@ func forEach[T any](ctx context.Context, items []T, do func(T) error) error {
 	if group.Wait() == nil {
 		return nil
 	}
-	return cmp.Or(errs...)
+	return firstError(errs)
+}
+
+// firstError returns the first error that is not nil, or nil.
+func firstError(errs []error) error {
+	for _, err := range errs {
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // withRequestSlot calls do, and calls it again if it lost a race with another writer.

@@ -4,7 +4,6 @@
 package revision
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -115,7 +114,10 @@ func (e *establisher) takeControl(ctx context.Context) error {
 		if err := e.verifyCurrent(ctx); err != nil {
 			return err
 		}
-		firstErr = cmp.Or(firstErr, e.setOwners(ctx, batch))
+		err := e.setOwners(ctx, batch)
+		if firstErr == nil {
+			firstErr = err
+		}
 	}
 	return firstErr
 }
@@ -143,10 +145,13 @@ func (e *establisher) verifyCurrent(ctx context.Context) error {
 	err := adopt.VerifyOwnerFunc(e.revision, func() (metav1.Object, error) {
 		return live, e.Live.Get(ctx, client.ObjectKeyFromObject(e.revision), live)
 	})
-	if err == nil && (live.GetGeneration() != e.revision.GetGeneration() || !e.isOwnedByPackage(live)) {
+	if err != nil {
+		return err
+	}
+	if live.GetGeneration() != e.revision.GetGeneration() || !e.isOwnedByPackage(live) {
 		return patch.ErrStale
 	}
-	return err
+	return nil
 }
 
 // setOwners patches each object that has not changed since it was read.
@@ -162,7 +167,10 @@ func (e *establisher) setOwners(ctx context.Context, objects []*metav1.PartialOb
 			errs[i] = fmt.Errorf("cannot take control of %s %q: %w", kindMRD, object.Name, err)
 		}
 	})
-	return cmp.Or(ctx.Err(), cmp.Or(errs...))
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return firstError(errs)
 }
 
 // release makes an inactive revision a plain owner of the objects that it controls. It also restores
@@ -195,21 +203,34 @@ func (e *establisher) expandDefinitions(ctx context.Context, refs []pkgv1.Object
 	mrds, mrdErr := e.listMetadata(ctx, extv1alpha1.GroupVersion.WithKind(kindMRD))
 	var expanded []pkgv1.ObjectReference
 	for _, ref := range refs {
-		crd, mrd := crds[ref.Name], mrds[ref.Name]
+		if ref.Kind != kindMRD {
+			expanded = append(expanded, ref)
+			continue
+		}
+		crd := crds[ref.Name]
+		mrd := mrds[ref.Name]
 		exists := mrd != nil && mrd.DeletionTimestamp == nil
-		if ref.Kind != kindMRD || exists && needsRelease(mrd, e.revision) {
+		if exists && needsRelease(mrd, e.revision) {
 			expanded = append(expanded, ref)
 		}
-		if ref.Kind == kindMRD && crd != nil && (!exists || !isOwnedBy(crd, mrd.UID)) {
+		if crd == nil {
+			continue
+		}
+		if !exists || !isOwnedBy(crd, mrd.UID) {
 			expanded = append(expanded, pkgv1.ObjectReference{APIVersion: crdMetadata().APIVersion, Kind: kindCRD, Name: ref.Name})
 		}
 	}
-	return expanded, cmp.Or(crdErr, mrdErr)
+	if crdErr != nil {
+		return expanded, crdErr
+	}
+	return expanded, mrdErr
 }
 
 func needsRelease(object metav1.Object, revision pkgv1.Revision) bool {
-	return metav1.IsControlledBy(object, revision) ||
-		isOwnedBy(object, revision.GetUID()) && !isOwnedBy(object, metav1.GetControllerOfNoCopy(revision).UID)
+	if metav1.IsControlledBy(object, revision) {
+		return true
+	}
+	return isOwnedBy(object, revision.GetUID()) && !isOwnedBy(object, metav1.GetControllerOfNoCopy(revision).UID)
 }
 
 func isOwnedBy(object metav1.Object, owner types.UID) bool {
@@ -219,7 +240,8 @@ func isOwnedBy(object metav1.Object, owner types.UID) bool {
 // retainObjects ensures that the package owns the objects of a revision that is being deleted, so
 // that the garbage collector keeps them. It does nothing if the package is being uninstalled.
 func (r *reconciler) retainObjects(ctx context.Context, revision pkgv1.Revision) error {
-	parent, pkg := metav1.GetControllerOfNoCopy(revision), r.Kind.NewPackage()
+	parent := metav1.GetControllerOfNoCopy(revision)
+	pkg := r.Kind.NewPackage()
 	if parent == nil || len(revision.CommonStatus().ObjectRefs) == 0 {
 		return nil
 	}

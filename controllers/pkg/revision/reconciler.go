@@ -4,7 +4,6 @@
 package revision
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,7 +85,10 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	before := pkgreconcile.Copy(revision)
 	*revision.CommonStatus() = *status
 	// A terminal error from sync must not prevent the retry of a failed status update.
-	if err := cmp.Or(patch.Status(ctx, r.Client, before, revision), err); err != nil {
+	if statusErr := patch.Status(ctx, r.Client, before, revision); statusErr != nil {
+		return reconcile.Result{}, statusErr
+	}
+	if err != nil {
 		return reconcile.Result{}, err
 	}
 	// This follows the write, so that a reconcile from a stale cache does not repeat it.
@@ -169,7 +171,8 @@ func (r *reconciler) releaseOmitted(ctx context.Context, revision pkgv1.Revision
 			}
 		}
 	}
-	refs := slices.DeleteFunc(slices.Clone(revision.CommonStatus().ObjectRefs), func(ref pkgv1.ObjectReference) bool { return taken.Has(ref.Kind + " " + ref.Name) })
+	isTaken := func(ref pkgv1.ObjectReference) bool { return taken.Has(ref.Kind + " " + ref.Name) }
+	refs := slices.DeleteFunc(slices.Clone(revision.CommonStatus().ObjectRefs), isTaken)
 	_, err = r.syncs.run(revision, fmt.Sprint("release", sets.List(taken)), r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
 		return nil, r.newEstablisher(revision, nil).release(ctx, refs)
 	})
@@ -221,13 +224,11 @@ func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, statu
 			return r.fail(revision, status, ReasonSync, err)
 		}
 	}
-	return r.resolveAndEstablish(ctx, revision, status, content, candidate)
-}
 
-// resolveAndEstablish enters the Lock. Once the dependencies are installed, it establishes the
-// revision, or reports that a candidate can be activated.
-func (r *reconciler) resolveAndEstablish(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus, content *xpkg.Package, candidate bool) error {
-	err := r.fail(revision, status, ReasonDependencies, r.checkDependencies(ctx, revision, status, content.Dependencies))
+	// Enter the Lock. Once the dependencies are installed, establish the revision, or report that a
+	// candidate can be activated.
+	err = r.checkDependencies(ctx, revision, status, content.Dependencies)
+	err = r.fail(revision, status, ReasonDependencies, err)
 	switch {
 	case pkglock.IsUnresolved(err):
 		// A change to the Lock enqueues the revision. Its pods may still be serving webhooks.
@@ -239,7 +240,9 @@ func (r *reconciler) resolveAndEstablish(ctx context.Context, revision pkgv1.Rev
 			"the revision has passed its checks, and replaces the active revision next").WithObservedGeneration(revision.GetGeneration()))
 		return nil
 	}
-	if err = r.fail(revision, status, ReasonSync, r.establish(ctx, revision, status, content)); errors.Is(err, errRefused) {
+	err = r.establish(ctx, revision, status, content)
+	err = r.fail(revision, status, ReasonSync, err)
+	if errors.Is(err, errRefused) {
 		return nil // A change to the XRD enqueues the revision.
 	}
 	return err
@@ -310,7 +313,9 @@ func (r *reconciler) checkDependencies(ctx context.Context, revision pkgv1.Revis
 	}
 	counts, err := r.Lock.Enter(ctx, pkglock.Entry(revision.GetName(), r.Kind.Name, spec.Image, dependencies))
 	if err == nil || pkglock.IsUnresolved(err) {
-		status.FoundDependencies, status.InstalledDependencies, status.InvalidDependencies = counts.Found, counts.Installed, counts.Invalid
+		status.FoundDependencies = counts.Found
+		status.InstalledDependencies = counts.Installed
+		status.InvalidDependencies = counts.Invalid
 	}
 	return err
 }
@@ -340,7 +345,8 @@ func (r *reconciler) establish(ctx context.Context, revision pkgv1.Revision, sta
 		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonLint,
 			fmt.Sprintf("Skipped objects that a %s cannot install: %s", r.Kind.Name, strings.Join(content.Skipped, ", ")))
 	}
-	status.SetConditions(commonv1.True(commonv1.TypeRevisionHealthy, commonv1.ReasonHealthyPackageRevision).WithObservedGeneration(revision.GetGeneration()))
+	healthy := commonv1.True(commonv1.TypeRevisionHealthy, commonv1.ReasonHealthyPackageRevision)
+	status.SetConditions(healthy.WithObservedGeneration(revision.GetGeneration()))
 	return nil
 }
 

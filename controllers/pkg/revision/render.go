@@ -91,7 +91,8 @@ func isSubset(desired, live any) bool {
 		items, _ := live.([]any)
 		return slices.EqualFunc(desired, items, isSubset)
 	}
-	return desired == live || live == nil && slices.Contains([]any{false, "", int64(0)}, desired)
+	omittedZero := live == nil && slices.Contains([]any{false, "", int64(0)}, desired)
+	return desired == live || omittedZero
 }
 
 // sameContent reports whether two responses of the API server differ only in field ownership. It

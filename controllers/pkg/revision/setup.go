@@ -116,7 +116,10 @@ func dependsOnLock(revision pkgv1.Revision, changed client.Object) bool {
 
 // waitsForXRD reports whether the revision is unhealthy, and the XRD is its own or is being deleted.
 func waitsForXRD(revision pkgv1.Revision, xrd client.Object) bool {
-	return !pkgreconcile.IsEstablished(revision) && (metav1.IsControlledBy(xrd, revision) || xrd.GetDeletionTimestamp() != nil)
+	if pkgreconcile.IsEstablished(revision) {
+		return false
+	}
+	return metav1.IsControlledBy(xrd, revision) || xrd.GetDeletionTimestamp() != nil
 }
 
 func usesSecret(revision pkgv1.Revision, secret client.Object) bool {

@@ -49,7 +49,8 @@ func (r *reconciler) webhookServer(ctx context.Context, revision pkgv1.Revision)
 	if server.secret == "" {
 		return server, nil
 	}
-	key, secret := client.ObjectKey{Namespace: r.Namespace, Name: server.secret}, &corev1.Secret{}
+	key := client.ObjectKey{Namespace: r.Namespace, Name: server.secret}
+	secret := &corev1.Secret{}
 	err := r.Client.Get(ctx, key, secret)
 	if apierrors.IsNotFound(err) {
 		err = r.Live.Get(ctx, key, secret) // the cache lacks Secrets that the operator does not manage
@@ -57,7 +58,8 @@ func (r *reconciler) webhookServer(ctx context.Context, revision pkgv1.Revision)
 	if client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("cannot get Secret %s: %w", key, err)
 	}
-	server.certificate, server.ca = string(secret.Data[corev1.TLSCertKey]), string(secret.Data["ca.crt"])
+	server.certificate = string(secret.Data[corev1.TLSCertKey])
+	server.ca = string(secret.Data["ca.crt"])
 	return server, nil
 }
 

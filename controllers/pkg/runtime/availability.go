@@ -19,7 +19,10 @@ import (
 // isAvailable reports whether the revision's Deployment is healthy. A function needs a pod, whereas
 // scaling a provider to zero is the usual way to pause it.
 func isAvailable(revision pkgv1.Revision, d *appsv1.Deployment) bool {
-	return unavailableReason(d) == "" || !isFunction(revision) && ptr.Deref(d.Spec.Replicas, 1) == 0
+	if unavailableReason(d) == "" {
+		return true
+	}
+	return !isFunction(revision) && ptr.Deref(d.Spec.Replicas, 1) == 0
 }
 
 // unavailableReason explains why the Deployment has no available pod, or returns "" if it has one.

@@ -4,7 +4,6 @@
 package runtime
 
 import (
-	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -61,9 +60,15 @@ func singletonRequest(context.Context, client.Object) []reconcile.Request {
 
 // Reconcile creates or renews the CA and the operator's client certificate.
 func (r *caReconciler) Reconcile(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
-	functions, providers := &pkgv1.FunctionList{}, &pkgv1.ProviderList{}
-	if err := cmp.Or(r.client.List(ctx, functions, client.Limit(1)), r.client.List(ctx, providers, client.Limit(1))); err != nil {
-		return reconcile.Result{}, fmt.Errorf("cannot list packages: %w", err)
+	functions := &pkgv1.FunctionList{}
+	providers := &pkgv1.ProviderList{}
+	functionsErr := r.client.List(ctx, functions, client.Limit(1))
+	providersErr := r.client.List(ctx, providers, client.Limit(1))
+	if functionsErr != nil {
+		return reconcile.Result{}, fmt.Errorf("cannot list packages: %w", functionsErr)
+	}
+	if providersErr != nil {
+		return reconcile.Result{}, fmt.Errorf("cannot list packages: %w", providersErr)
 	}
 	if len(functions.Items)+len(providers.Items) == 0 {
 		return reconcile.Result{}, nil

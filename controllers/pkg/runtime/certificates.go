@@ -86,7 +86,8 @@ func (c *certificateManager) ensureRevision(ctx context.Context, parent owner, s
 	if err := c.checkOperatorSecrets(ctx); err != nil {
 		return mountedCertificates{}, err
 	}
-	revision, rotator := parent.revision, c.rotator()
+	revision := parent.revision
+	rotator := c.rotator()
 	if primary := parent.primary(); serverSecretOf(primary.revision) == serverSecretOf(revision) {
 		parent = primary
 	}
@@ -251,7 +252,9 @@ func (c *certificateManager) leafData(ctx context.Context, rotator pki.Rotator, 
 		if err != nil {
 			return nil, 0, err
 		}
-		now, current, trusted := c.clock.Now(), pki.PairFromSecret(have), pki.ParseBundle(bundle)
+		now := c.clock.Now()
+		current := pki.PairFromSecret(have)
+		trusted := pki.ParseBundle(bundle)
 		pair, renewAfter, err := rotator.RotateLeaf(current, request, ca, trusted, now)
 		if err != nil {
 			return nil, 0, err

@@ -102,7 +102,8 @@ func (c *Checker) dryRun(ctx context.Context, object client.Object) error {
 	if err != nil {
 		return err
 	}
-	return c.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(request), client.FieldOwner(fieldManager), client.ForceOwnership, client.DryRunAll)
+	return c.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(request),
+		client.FieldOwner(fieldManager), client.ForceOwnership, client.DryRunAll)
 }
 
 func isDevelopment(fn *pkgv1.Function) bool {

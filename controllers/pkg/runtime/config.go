@@ -50,12 +50,14 @@ func resolveSettings(ctx context.Context, reader client.Reader, revision pkgv1.R
 		s.pullSecrets = withSecrets(s.pullSecrets, []corev1.LocalObjectReference{{Name: image.PullSecret}})
 	}
 
-	name, source := defaultConfigName, "spec.runtimeConfigRef"
+	name := defaultConfigName
+	source := "spec.runtimeConfigRef"
 	if ref := revision.RuntimeSpec().RuntimeConfigRef; ref != nil {
 		name = ref.Name
 	}
 	if image.RuntimeConfig != "" {
-		name, source = image.RuntimeConfig, fmt.Sprintf("ImageConfig %q", image.RuntimeConfigSource)
+		name = image.RuntimeConfig
+		source = fmt.Sprintf("ImageConfig %q", image.RuntimeConfigSource)
 	}
 	err = reader.Get(ctx, client.ObjectKey{Name: name}, s.config)
 	switch {
@@ -96,7 +98,8 @@ func recordImageConfig(status *pkgv1.RevisionStatus, name string) {
 // attributeToConfig adds the config's name to a validation error. The fields that the operator sets
 // are valid, so the config must be the cause.
 func attributeToConfig(err error, config *v1beta1.DeploymentRuntimeConfig) error {
-	if config.Name == "" || !apierrors.IsInvalid(err) && !apierrors.IsBadRequest(err) {
+	rejected := apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
+	if config.Name == "" || !rejected {
 		return err
 	}
 	return fmt.Errorf("%w (DeploymentRuntimeConfig %q)", err, config.Name)

@@ -52,9 +52,11 @@ type connectionReconciler struct {
 
 // Reconcile closes the connection to the named function.
 func (r *connectionReconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	key, installed := req.NamespacedName, client.Object(&pkgv1.Function{})
+	key := req.NamespacedName
+	installed := client.Object(&pkgv1.Function{})
 	if pkgv1.IsDigestID(req.Name) {
-		key.Name, installed = pkgv1.ExternalRevisionName(req.Name), &pkgv1.FunctionRevision{}
+		key.Name = pkgv1.ExternalRevisionName(req.Name)
+		installed = &pkgv1.FunctionRevision{}
 	}
 	err := r.client.Get(ctx, key, installed)
 	switch {

@@ -22,7 +22,8 @@ func (r *runtimeReconciler) reconcileInactive(ctx context.Context, parent owner)
 	remaining := function.RemainingDrain(parent.revision, r.clock.Now())
 	message := "the revision is inactive"
 	if fn, ok := parent.revision.(*pkgv1.FunctionRevision); ok {
-		fn.Status.Endpoint, fn.Status.RevisionEndpoint = "", ""
+		fn.Status.Endpoint = ""
+		fn.Status.RevisionEndpoint = ""
 		message += "; its Deployment is deleted one minute after deactivation"
 	}
 	r.setCondition(parent.revision, commonv1.False(commonv1.TypeRuntimeHealthy, commonv1.ReasonInactivePackageRevision, message))

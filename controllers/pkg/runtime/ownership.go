@@ -66,7 +66,8 @@ func (o owner) primary() owner {
 // succeeds reports whether the owner may take an object over from ref: its own package, a revision
 // of that package, or a revision that no longer exists.
 func (o owner) succeeds(ref metav1.OwnerReference) bool {
-	kind, name := o.revision.PackageKind(), groupOf(o.revision)
+	kind := o.revision.PackageKind()
+	name := groupOf(o.revision)
 	if refersTo(ref, kind.Name) {
 		return ref.Name == name
 	}
@@ -77,7 +78,8 @@ func (o owner) succeeds(ref metav1.OwnerReference) bool {
 
 // checkControl returns an error unless the owner controls the object or may take it over.
 func (o owner) checkControl(object client.Object) error {
-	kind, name := o.revision.PackageKind().Name, packageOf(o.revision)
+	kind := o.revision.PackageKind().Name
+	name := packageOf(o.revision)
 	ref := metav1.GetControllerOfNoCopy(object)
 	switch {
 	case ref == nil && !o.recognizes(object):
@@ -98,7 +100,8 @@ func (o owner) recognizes(object client.Object) bool {
 	case *appsv1.Deployment:
 		selector = object.Spec.Template.Labels
 	}
-	label, name := packageLabel(o.revision.PackageKind()), packageOf(o.revision)
+	label := packageLabel(o.revision.PackageKind())
+	name := packageOf(o.revision)
 	return object.GetName() == o.revision.GetName() || object.GetLabels()[label] == name || selector[label] == name
 }
 

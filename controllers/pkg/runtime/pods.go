@@ -23,8 +23,10 @@ import (
 // podProblem explains why a pod of the revision does not run, or returns "". The text omits pod names
 // and restart counts, so that it is stable while the kubelet retries.
 func (r *runtimeReconciler) podProblem(ctx context.Context, revision pkgv1.Revision) (string, error) {
-	pods, namespace := &corev1.PodList{}, r.objects.namespace
-	if err := r.client.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels(selectorOf(revision)), client.UnsafeDisableDeepCopy); err != nil {
+	pods := &corev1.PodList{}
+	namespace := r.objects.namespace
+	ofRevision := client.MatchingLabels(selectorOf(revision))
+	if err := r.client.List(ctx, pods, client.InNamespace(namespace), ofRevision, client.UnsafeDisableDeepCopy); err != nil {
 		return "", fmt.Errorf("cannot list pods in namespace %q: %w", namespace, err)
 	}
 	var problem string
@@ -61,15 +63,19 @@ func (r *runtimeReconciler) checkPredecessors(ctx context.Context, revision pkgv
 	if len(existing) > 0 || isFunction(revision) {
 		return nil
 	}
-	pods, namespace := &corev1.PodList{}, r.objects.namespace
-	if err := r.client.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{labelProvider: packageOf(revision)}, client.UnsafeDisableDeepCopy); err != nil {
+	pods := &corev1.PodList{}
+	namespace := r.objects.namespace
+	ofProvider := client.MatchingLabels{labelProvider: packageOf(revision)}
+	if err := r.client.List(ctx, pods, client.InNamespace(namespace), ofProvider, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("cannot list pods in namespace %q: %w", namespace, err)
 	}
 	slices.SortFunc(pods.Items, func(a, b corev1.Pod) int { return cmp.Compare(a.Name, b.Name) }) // for a stable message
 	for i := range pods.Items {
-		pod, now := &pods.Items[i], r.clock.Now()
+		pod := &pods.Items[i]
+		now := r.clock.Now()
 		switch other := pod.Labels[LabelRevision]; {
 		case other == revision.GetName() || hasFinished(pod):
+			continue
 		case pod.DeletionTimestamp == nil:
 			return &predecessorRunningError{namespace: namespace, revision: other}
 		case pod.DeletionTimestamp.After(now):

@@ -103,8 +103,12 @@ func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (
 		return 0, err
 	}
 	certs, err := r.certificates.ensureRevision(ctx, parent, r.certifiedServices(ctx, parent.revision, s))
-	if err = cmp.Or(err, configErr); err == nil {
-		err = attributeToConfig(r.run(ctx, parent, s, certs), s.config)
+	if err == nil {
+		err = configErr
+	}
+	if err == nil {
+		err = r.run(ctx, parent, s, certs)
+		err = attributeToConfig(err, s.config)
 	}
 	r.setSharedEndpoint(parent.revision, s)
 	var notYetValid *caNotYetValidError
@@ -138,7 +142,8 @@ func (r *runtimeReconciler) hasOwnCertificate(ctx context.Context, revision pkgv
 	if pkgv1.IsExternal(revision) {
 		return true, nil
 	}
-	name, secret := serverSecretOf(revision), &corev1.Secret{}
+	name := serverSecretOf(revision)
+	secret := &corev1.Secret{}
 	if !isFunction(revision) || name != revision.GetName()+"-tls-server" {
 		return false, nil
 	}
@@ -187,16 +192,24 @@ func (r *runtimeReconciler) run(ctx context.Context, parent owner, s settings, c
 		return serviceErr
 	}
 	// A Deployment with a fixed name belongs to the newest revision that can run.
-	if successor := parent.newest(pkgreconcile.IsEstablished); deploymentMetadata(s.config).Name != nil && successor != nil && compareRevisions(successor, revision) > 0 {
+	successor := parent.newest(pkgreconcile.IsEstablished)
+	hasFixedName := deploymentMetadata(s.config).Name != nil
+	if hasFixedName && successor != nil && compareRevisions(successor, revision) > 0 {
 		return serviceErr
 	}
-	return cmp.Or(r.runWorkload(ctx, parent, s, certs, existing), serviceErr)
+	if err := r.runWorkload(ctx, parent, s, certs, existing); err != nil {
+		return err
+	}
+	return serviceErr
 }
 
 // canRun reports whether the revision's Deployment may be applied. A revision that is running stays
 // managed if it becomes unhealthy. A restored one must wait, because it has lost its resolved image.
 func canRun(revision pkgv1.Revision, hasDeployment bool) bool {
-	return pkgreconcile.IsEstablished(revision) || hasDeployment && hasRun(revision.CommonStatus())
+	if pkgreconcile.IsEstablished(revision) {
+		return true
+	}
+	return hasDeployment && hasRun(revision.CommonStatus())
 }
 
 func (r *runtimeReconciler) applySharedServices(ctx context.Context, parent owner, s settings) error {
@@ -230,8 +243,13 @@ func (r *runtimeReconciler) runWorkload(ctx context.Context, parent owner, s set
 		want.Spec.Replicas = ptr.To[int32](0)
 	}
 	// The revision owns a shared ServiceAccount before it waits, because its predecessor may be pruned meanwhile.
-	if err := cmp.Or(r.applyServiceAccount(ctx, parent, s, want), r.checkPredecessors(ctx, revision, existing)); err != nil {
-		return err
+	accountErr := r.applyServiceAccount(ctx, parent, s, want)
+	predecessorErr := r.checkPredecessors(ctx, revision, existing)
+	if accountErr != nil {
+		return accountErr
+	}
+	if predecessorErr != nil {
+		return predecessorErr
 	}
 	d, err := r.objects.applyDeployment(ctx, parent, want, s, certs)
 	if err != nil {
@@ -249,7 +267,10 @@ func (r *runtimeReconciler) runWorkload(ctx context.Context, parent owner, s set
 			err = errors.Join(err, r.objects.remove(ctx, old))
 		}
 	}
-	return cmp.Or(r.reportHealth(ctx, revision, d), err)
+	if healthErr := r.reportHealth(ctx, revision, d); healthErr != nil {
+		return healthErr
+	}
+	return err
 }
 
 // reportHealth sets RuntimeHealthy from the Deployment and its pods.
@@ -282,7 +303,9 @@ func (r *runtimeReconciler) publishEndpoint(ctx context.Context, revision *pkgv1
 	// An adopted revision keeps its working endpoint until its pods have been replaced, because the
 	// revision's new Service may have no DNS record yet.
 	replaced := cached.Annotations[annotationPodTemplate] == podTemplateManaged && rolledOut(cached)
-	if current := revision.Status.Target(); current == endpoint || current != "" && !replaced {
+	current := revision.Status.Target()
+	keepsAdoptedEndpoint := current != "" && !replaced
+	if current == endpoint || keepsAdoptedEndpoint {
 		return cached, nil
 	}
 	d := &appsv1.Deployment{}
@@ -290,7 +313,8 @@ func (r *runtimeReconciler) publishEndpoint(ctx context.Context, revision *pkgv1
 		return nil, fmt.Errorf("cannot get %s: %w", describe(cached), err)
 	}
 	if isAvailable(revision, d) {
-		revision.Status.Endpoint, revision.Status.RevisionEndpoint = endpoint, endpoint
+		revision.Status.Endpoint = endpoint
+		revision.Status.RevisionEndpoint = endpoint
 	}
 	return d, nil
 }
@@ -341,7 +365,8 @@ func (r *runtimeReconciler) setCondition(revision pkgv1.Revision, c commonv1.Con
 
 func (r *runtimeReconciler) writeStatus(ctx context.Context, before, revision pkgv1.Revision) error {
 	// RuntimeHealthy can be set twice in one reconcile. Only a net change is a transition.
-	status, previous := revision.CommonStatus(), before.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy)
+	status := revision.CommonStatus()
+	previous := before.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy)
 	if i := slices.IndexFunc(status.Conditions, previous.Same); i >= 0 {
 		status.Conditions[i].LastTransitionTime = previous.LastTransitionTime
 	}

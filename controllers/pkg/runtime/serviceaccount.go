@@ -24,7 +24,8 @@ func (r *runtimeReconciler) applyServiceAccount(ctx context.Context, parent owne
 	if want.Name != d.Spec.Template.Spec.ServiceAccountName {
 		return nil
 	}
-	operator, have := &corev1.ServiceAccount{}, &corev1.ServiceAccount{}
+	operator := &corev1.ServiceAccount{}
+	have := &corev1.ServiceAccount{}
 	if err := r.client.Get(ctx, client.ObjectKey{Namespace: r.objects.namespace, Name: r.operatorAccount}, operator); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("cannot get the operator's ServiceAccount %q: %w", r.operatorAccount, err)
 	}
@@ -32,7 +33,8 @@ func (r *runtimeReconciler) applyServiceAccount(ctx context.Context, parent owne
 		return err
 	}
 	// The list is atomic, so the apply must repeat the entries that other controllers added.
-	want.ImagePullSecrets = withSecrets(slices.Clone(have.ImagePullSecrets), slices.Concat(parent.revision.CommonSpec().PackagePullSecrets, operator.ImagePullSecrets))
+	pullSecrets := slices.Concat(parent.revision.CommonSpec().PackagePullSecrets, operator.ImagePullSecrets)
+	want.ImagePullSecrets = withSecrets(slices.Clone(have.ImagePullSecrets), pullSecrets)
 	if named {
 		return r.objects.applyShared(ctx, parent, s.config.Name, want, have)
 	}
@@ -57,7 +59,10 @@ func (o *objectManager) applyShared(ctx context.Context, parent owner, config st
 	before := have.DeepCopy()
 	have.OwnerReferences = parent.joinOwners(have.OwnerReferences)
 	have.ManagedFields = slices.DeleteFunc(have.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
-		return isLegacyManager(entry) || entry.Manager == fieldManager && !fieldsOf(entry).Difference(revisionReferences(before)).Empty()
+		if isLegacyManager(entry) {
+			return true
+		}
+		return entry.Manager == fieldManager && !fieldsOf(entry).Difference(revisionReferences(before)).Empty()
 	})
 	if err := o.patch(ctx, before, have); err != nil {
 		return err

@@ -105,7 +105,8 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	connections := &connectionReconciler{client: c.Client, connections: c.Connections}
 	controllers := []managedController{connections}
 	if c.Runtime != nil || c.WatchRollouts {
-		connections.responses, connections.rolledOut = c.Responses, c.RolledOut
+		connections.responses = c.Responses
+		connections.rolledOut = c.RolledOut
 	}
 	if c.Runtime != nil {
 		controllers = append(controllers, newRuntime(c, mgr.GetEventRecorder(ManagedBy))...)
@@ -140,8 +141,11 @@ func options() controller.Options {
 
 // sooner returns the shorter of two delays, treating zero as unset.
 func sooner(a, b time.Duration) time.Duration {
-	if a == 0 || b != 0 && b < a {
+	if a == 0 {
 		return b
 	}
-	return a
+	if b == 0 {
+		return a
+	}
+	return min(a, b)
 }

@@ -58,7 +58,10 @@ var sharedAccountChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool {
 		before, oldOK := e.ObjectOld.(*corev1.ServiceAccount)
 		after, newOK := e.ObjectNew.(*corev1.ServiceAccount)
-		return oldOK && newOK && (len(before.OwnerReferences) != len(after.OwnerReferences) || !slices.Equal(before.ImagePullSecrets, after.ImagePullSecrets))
+		if !oldOK || !newOK {
+			return false
+		}
+		return len(before.OwnerReferences) != len(after.OwnerReferences) || !slices.Equal(before.ImagePullSecrets, after.ImagePullSecrets)
 	},
 }
 
