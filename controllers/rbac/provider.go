@@ -97,7 +97,8 @@ func (r *providerReconciler) syncRoles(ctx context.Context, revision *pkgv1.Prov
 		newRole(providerPrefix.name(revision.Name, roleView), granted.rulesWithStatus(verbsRead), toView),
 	} {
 		wrote, syncErr := syncRole(ctx, r.client, role, controller)
-		changed, err = changed || wrote, errors.Join(err, syncErr)
+		changed = changed || wrote
+		err = errors.Join(err, syncErr)
 	}
 	switch {
 	case err != nil && !patch.IsStale(err):
@@ -164,7 +165,8 @@ func providerResources(revision *pkgv1.ProviderRevision, family []pkgv1.Provider
 		reasons = append(reasons, fmt.Sprintf("No access was granted to %s: the API group is reserved for Kubernetes or the operator.", summarize(reserved)))
 	}
 	// Any package can claim to be in a family, so the label counts only within one organization.
-	own, foreign := organization(revision.Spec.Image), sets.New[string]()
+	own := organization(revision.Spec.Image)
+	foreign := sets.New[string]()
 	for i := range family {
 		if member := &family[i]; organization(member.Spec.Image) == own {
 			addDefinitions(granted, member)

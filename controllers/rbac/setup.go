@@ -101,7 +101,9 @@ func (r *definitionReconciler) mapCRD(ctx context.Context, crd client.Object) []
 	resource := schema.ParseGroupResource(crd.GetName())
 	var requests []reconcile.Request
 	for i := range xrds.Items {
-		if xrd := &xrds.Items[i]; xcrd.IsFormerClaimCRD(xrd, crd) || xrd.Spec.Group == resource.Group && slices.Contains(definedResources(xrd), resource) {
+		xrd := &xrds.Items[i]
+		definesResource := xrd.Spec.Group == resource.Group && slices.Contains(definedResources(xrd), resource)
+		if definesResource || xcrd.IsFormerClaimCRD(xrd, crd) {
 			requests = append(requests, request(xrd.Name))
 		}
 	}

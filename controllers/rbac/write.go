@@ -40,7 +40,8 @@ func syncRole(ctx context.Context, c client.Client, want *rbacv1.ClusterRole, ow
 			metav1.SetMetaDataAnnotation(&role.ObjectMeta, key, value)
 		}
 		// The response is decoded into role, so it must not share the package's verb slices.
-		role.Rules, role.AggregationRule = want.DeepCopy().Rules, nil
+		role.Rules = want.DeepCopy().Rules
+		role.AggregationRule = nil
 		return nil
 	})
 	if err != nil {
@@ -82,9 +83,11 @@ func syncBinding(ctx context.Context, c client.Client, name string, subjects []r
 // predecessor of the same name.
 func setOwnership(object *metav1.ObjectMeta, owner *metav1.OwnerReference) {
 	metav1.SetMetaDataLabel(object, labelManagedBy, managerName)
-	object.OwnerReferences = append(slices.DeleteFunc(object.OwnerReferences, func(ref metav1.OwnerReference) bool {
-		return ref.Controller != nil && *ref.Controller || ref.Kind == crdKind.Kind
-	}), *owner.DeepCopy())
+	object.OwnerReferences = slices.DeleteFunc(object.OwnerReferences, func(ref metav1.OwnerReference) bool {
+		isController := ref.Controller != nil && *ref.Controller
+		return isController || ref.Kind == crdKind.Kind
+	})
+	object.OwnerReferences = append(object.OwnerReferences, *owner.DeepCopy())
 }
 
 // namePrefix starts the names of the roles for one kind of owner: <prefix>:<owner>:<role>.
