@@ -69,13 +69,19 @@ func (s *scope) release(ctx context.Context, target protection.Target) error {
 	s.releases.begin(target.Key())
 	defer s.releases.end(target.Key())
 	usages, err := s.Index.Referencing(ctx, target.Key())
-	if err != nil || slices.ContainsFunc(usages, func(u *protection.Usage) bool { return !u.IsReleased() }) {
+	if err != nil {
 		return err
+	}
+	stillProtected := slices.ContainsFunc(usages, func(u *protection.Usage) bool { return !u.IsReleased() })
+	if stillProtected {
+		return nil
 	}
 	// The last of several Usages that are deleted together replays on behalf of all of them.
 	replay := slices.ContainsFunc(usages, replaysDeletion)
 	err = ignoreAbsent(s.unlabel(ctx, target, replay))
-	if apierrors.IsForbidden(err) || apierror.IsWebhookDenial(err) || hasWatchState(err, watchv1alpha1.WatchForbidden) || hasWatchState(err, watchv1alpha1.WatchUnwatchable) {
+	denied := apierrors.IsForbidden(err) || apierror.IsWebhookDenial(err)
+	cannotWatch := hasWatchState(err, watchv1alpha1.WatchForbidden) || hasWatchState(err, watchv1alpha1.WatchUnwatchable)
+	if denied || cannotWatch {
 		s.event(corev1.EventTypeWarning, s.step, err.Error())
 		return nil
 	}
@@ -85,7 +91,10 @@ func (s *scope) release(ctx context.Context, target protection.Target) error {
 // replaysDeletion is false while spec.by is unresolved. Such a Usage has not labeled its object, so
 // a recorded attempt may be an old one, which Crossplane never clears.
 func replaysDeletion(u *protection.Usage) bool {
-	return ptr.Deref(u.Spec.ReplayDeletion, false) && (u.Spec.By == nil || u.Using().Name != "")
+	if !ptr.Deref(u.Spec.ReplayDeletion, false) {
+		return false
+	}
+	return u.Spec.By == nil || u.Using().Name != ""
 }
 
 // unlabel removes the in-use label, and either replays or discards a recorded deletion attempt.
@@ -131,7 +140,9 @@ func (s *scope) replay(ctx context.Context, used *watched, uid types.UID, policy
 	case denial != "":
 		s.event(corev1.EventTypeWarning, eventReplay, fmt.Sprintf("Did not delete %s, because that needs a confirmation: annotate it with %s=true, and delete it again",
 			target, watchv1alpha1.AnnotationAllowDeletion))
-		_, err = protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) { delete(m.Annotations, v1beta1.AnnotationDeletionAttempt) })
+		_, err = protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
+			delete(m.Annotations, v1beta1.AnnotationDeletionAttempt)
+		})
 		return apierror.Stable(err)
 	}
 	err = used.client.Delete(ctx, used.Name, metav1.DeleteOptions{PropagationPolicy: &policy, Preconditions: &metav1.Preconditions{UID: &uid}})

@@ -51,7 +51,8 @@ func (s *scope) watchKind(ctx context.Context, t protection.Target, labels map[s
 	if errors.As(err, &watchErr) && watchErr.Served != "" {
 		// A Usage outlives the API version that it names.
 		requirement.Reference.GVK.Version = watchErr.Served
-		requirement.Name, t.APIVersion = requirement.Reference.String(), requirement.Reference.GVK.GroupVersion().String()
+		requirement.Name = requirement.Reference.String()
+		t.APIVersion = requirement.Reference.GVK.GroupVersion().String()
 		s.required = append(s.required, requirement)
 		informer, err = s.handle.Require(ctx, requirement)
 	}

@@ -31,12 +31,16 @@ func (s *scope) addOwner(ctx context.Context) error {
 		return err
 	}
 	cached, err := using.cached()
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case isOwnClaim(s.usage, cached) && (metav1.GetControllerOfNoCopy(s.usage) != nil || cached.GetDeletionTimestamp() != nil):
-		return s.detachFromClaim(ctx)
-	case !needsOwner(s.usage, cached):
+	}
+	if isOwnClaim(s.usage, cached) {
+		hasController := metav1.GetControllerOfNoCopy(s.usage) != nil
+		if hasController || cached.GetDeletionTimestamp() != nil {
+			return s.detachFromClaim(ctx)
+		}
+	}
+	if !needsOwner(s.usage, cached) {
 		return s.updateOwnerVersion(ctx, cached)
 	}
 	// An outdated UID would make the garbage collector delete the Usage.

@@ -93,7 +93,8 @@ func (s *scope) addLabel(ctx context.Context, used *watched) error {
 	s.step = eventAddLabel
 	var missing bool
 	_, err := protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
-		if missing = !protection.IsLabeled(m); missing {
+		missing = !protection.IsLabeled(m)
+		if missing {
 			metav1.SetMetaDataLabel(m, v1beta1.LabelInUse, "true")
 			// An attempt that predates this protection must not be replayed.
 			delete(m.Annotations, v1beta1.AnnotationDeletionAttempt)

@@ -106,7 +106,8 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if current, err := r.Index.IsCurrent(ctx, u); !current {
 		return reconcile.Result{}, err
 	}
-	s.usage, s.stored = u, u.DeepCopy()
+	s.usage = u
+	s.stored = u.DeepCopy()
 	if u.DeletionTimestamp != nil {
 		return s.finish(ctx, s.reconcileDelete(ctx))
 	}
@@ -139,9 +140,11 @@ func (s *scope) finish(ctx context.Context, err error) (reconcile.Result, error)
 	result := reconcile.Result{RequeueAfter: wait.Jitter(s.SyncInterval, 0.1), Priority: ptr.To(engine.PriorityLow)}
 	switch {
 	case patch.IsStale(err):
-		result, err = reconcile.Result{RequeueAfter: patch.RetryDelay}, nil
+		result = reconcile.Result{RequeueAfter: patch.RetryDelay}
+		err = nil
 	case err != nil:
-		result, outcome.Result = reconcile.Result{}, "failed"
+		result = reconcile.Result{}
+		outcome.Result = "failed"
 	}
 	s.handle.Finish(outcome)
 	return result, err
@@ -205,6 +208,7 @@ func (s *scope) save(ctx context.Context, subresources ...string) error {
 	if err != nil {
 		return err
 	}
-	s.usage, s.stored = u, u.DeepCopy()
+	s.usage = u
+	s.stored = u.DeepCopy()
 	return nil
 }

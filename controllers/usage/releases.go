@@ -31,7 +31,8 @@ func (t *releaseTracker) begin(used protection.Key) {
 func (t *releaseTracker) end(used protection.Key) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.active[used]--; t.active[used] == 0 {
+	t.active[used]--
+	if t.active[used] == 0 {
 		delete(t.active, used)
 	}
 }

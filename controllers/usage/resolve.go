@@ -28,7 +28,8 @@ func (s *scope) resolve(ctx context.Context) error {
 const errNoSelector = blockedError("set resourceRef.name or resourceSelector")
 
 func (s *scope) resolveUsed(ctx context.Context) error {
-	of, target := &s.usage.Spec.Of, s.usage.Used()
+	of := &s.usage.Spec.Of
+	target := s.usage.Used()
 	switch {
 	case target.Name != "":
 		return nil
@@ -51,7 +52,8 @@ func (s *scope) resolveUsed(ctx context.Context) error {
 }
 
 func (s *scope) resolveUsing(ctx context.Context) error {
-	by, target := s.usage.Spec.By, s.usage.Using()
+	by := s.usage.Spec.By
+	target := s.usage.Using()
 	switch {
 	case by == nil || target.Name != "":
 		return nil

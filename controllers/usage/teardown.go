@@ -32,8 +32,10 @@ func (s *scope) waitsForUsing(ctx context.Context) (bool, error) {
 	if err := t.visit(ctx, s.usage.Using(), nil); err != nil {
 		return false, err
 	}
-	exists := t.visited.Len() > 0
-	return exists && (t.pending || !t.containsUsage), nil
+	if t.visited.Len() == 0 {
+		return false, nil // The using object is gone.
+	}
+	return t.pending || !t.containsUsage, nil
 }
 
 // teardown walks the tree of resources below the using object.
@@ -54,7 +56,10 @@ func (t *teardown) visit(ctx context.Context, target protection.Target, controll
 	if err != nil {
 		return ignoreAbsent(err)
 	}
-	if t.visited.Has(obj.GetUID()) || controller != nil && !metav1.IsControlledBy(obj, controller) {
+	if t.visited.Has(obj.GetUID()) {
+		return nil
+	}
+	if controller != nil && !metav1.IsControlledBy(obj, controller) {
 		return nil
 	}
 	t.visited.Insert(obj.GetUID())
@@ -83,8 +88,8 @@ func (t *teardown) visitLeaf(ctx context.Context, target protection.Target) erro
 	return err
 }
 
-// read returns an object, which may hold only metadata. Absence ends a protection, so the API server
-// must confirm it.
+// read returns an object, which may hold only metadata. Absence ends a protection, so read verifies
+// it with the API server.
 func (t *teardown) read(ctx context.Context, target protection.Target) (*unstructured.Unstructured, error) {
 	w, err := t.watchUsing(ctx, target)
 	if err != nil {
