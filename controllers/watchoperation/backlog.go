@@ -85,14 +85,16 @@ func (b *backlog) requeue(c change, front bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if later, queued := b.pending[c.key]; queued {
-		c.deleted, c.verified = later.deleted, c.verified || later.verified
+		c.deleted = later.deleted
+		c.verified = c.verified || later.verified
 		b.order = slices.DeleteFunc(b.order, func(key types.NamespacedName) bool { return key == c.key })
 	}
 	at := len(b.order)
 	if front {
 		at = 0
 	}
-	b.order, b.pending[c.key] = slices.Insert(b.order, at, c.key), c
+	b.order = slices.Insert(b.order, at, c.key)
+	b.pending[c.key] = c
 }
 
 // resync enqueues the changes that produce no event: those that precede a new informer, and those
@@ -102,10 +104,12 @@ func (b *backlog) resync(informer *store.Informer, selection dependency.Referenc
 	if b.epoch == informer.Epoch() && !reselected {
 		return
 	}
-	b.epoch, b.selection = informer.Epoch(), selection.String()
+	b.epoch = informer.Epoch()
+	b.selection = selection.String()
 	for key := range b.handled {
 		switch obj := informer.Entry(key.Namespace, key.Name); {
 		case obj != nil && matches(selection, obj):
+			continue // The next loop enqueues the objects that are still selected.
 		case reselected:
 			delete(b.handled, key)
 		default:
@@ -125,8 +129,8 @@ type labeled interface {
 }
 
 func matches(selection dependency.Reference, obj labeled) bool {
-	return (selection.Namespace == "" || selection.Namespace == obj.GetNamespace()) &&
-		labels.SelectorFromValidatedSet(selection.Labels).Matches(labels.Set(obj.GetLabels()))
+	inNamespace := selection.Namespace == "" || selection.Namespace == obj.GetNamespace()
+	return inNamespace && labels.SelectorFromValidatedSet(selection.Labels).Matches(labels.Set(obj.GetLabels()))
 }
 
 // isOwn reports whether obj is the WatchOperation or one of its Operations. Reacting to those would

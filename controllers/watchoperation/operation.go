@@ -32,7 +32,8 @@ func (s *scope) handleChange(ctx context.Context, c change) error {
 	obj, err := s.informer.Read(ctx, c.key.Namespace, c.key.Name)
 	if _, unreadable := errors.AsType[*store.UnreadableError](err); unreadable {
 		// The Operation reads the object itself, and reports any error.
-		obj, err = s.informer.Get(c.key.Namespace, c.key.Name), nil
+		obj = s.informer.Get(c.key.Namespace, c.key.Name)
+		err = nil
 	}
 	if err != nil {
 		return fmt.Errorf("cannot read %s %q: %w", s.selection.GVK.Kind, c.key, apierror.Stable(err))
@@ -42,7 +43,11 @@ func (s *scope) handleChange(ctx context.Context, c change) error {
 	}
 	selected := matches(s.selection, obj)
 	last := s.backlog.handled[c.key]
-	if last.resourceVersion != obj.GetResourceVersion() && (c.verified || selected && last.hash != versionOf(obj, last.filter).hash) {
+	changed := last.resourceVersion != obj.GetResourceVersion()
+	if changed && !c.verified {
+		changed = selected && last.hash != versionOf(obj, last.filter).hash
+	}
+	if changed {
 		if err := s.create(ctx, obj); err != nil {
 			return err
 		}
