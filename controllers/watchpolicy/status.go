@@ -27,7 +27,9 @@ func statusOf(usage map[schema.GroupVersionKind]store.Usage) v1alpha1.CacheUsage
 		status.Kinds = append(status.Kinds, v1alpha1.GovernedKind{APIVersion: apiVersion, Kind: kind, Objects: int64(item.Objects)})
 	}
 	status.Kinds = largest(status.Kinds)
-	status.Objects, status.StoredBytes, status.OmittedBytes = int64(all.Objects), all.StoredBytes, all.OmittedBytes
+	status.Objects = int64(all.Objects)
+	status.StoredBytes = all.StoredBytes
+	status.OmittedBytes = all.OmittedBytes
 	if all.Reads != (store.Reads{}) {
 		status.Reads = &v1alpha1.ReadCounts{
 			Hits: all.Reads.Hits, Misses: all.Reads.Misses, LiveReads: all.Reads.Requests, Evictions: all.Reads.Evictions, CachedBytes: all.Reads.CachedBytes,
@@ -49,7 +51,8 @@ func largest(kinds []v1alpha1.GovernedKind) []v1alpha1.GovernedKind {
 func setUsage(status *v1alpha1.WatchPolicyStatus, t shard.Topology, own v1alpha1.CacheUsage) {
 	if t.Self == shard.Default {
 		if !t.IsSharded() {
-			status.CacheUsage, status.Shards = own, nil
+			status.CacheUsage = own
+			status.Shards = nil
 			return
 		}
 		status.Shards = listShards(status.Shards, t)
