@@ -137,7 +137,8 @@ func (m *Metrics) Collect(ch chan<- prometheus.Metric) {
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
 	}
-	controllers, watches := c.engine.Controllers(engine.RoleComposite), c.engine.Watches()
+	controllers := c.engine.Controllers(engine.RoleComposite)
+	watches := c.engine.Watches()
 	byKind := byKindOf(watches)
 	running := make(map[string]bool, len(controllers))
 	for _, xrController := range controllers {
@@ -150,7 +151,9 @@ func (m *Metrics) Collect(ch chan<- prometheus.Metric) {
 		}
 	}
 
-	states, objects, byMode := map[watch.State]int{}, 0, map[store.Mode]int{}
+	states := map[watch.State]int{}
+	objects := 0
+	byMode := map[store.Mode]int{}
 	for _, w := range watches {
 		states[w.State]++
 		objects += w.Objects
@@ -179,7 +182,11 @@ func (m *Metrics) collectController(gauge func(*prometheus.Desc, float64, ...str
 	gauge(m.known, float64(f.Known), name)
 	gauge(m.tracked, float64(f.Stats.XRs), name)
 	gauge(m.settled, float64(f.Settled), name)
-	gauge(m.converged, map[bool]float64{true: 1}[f.isConverged()], name)
+	var converged float64
+	if f.isConverged() {
+		converged = 1
+	}
+	gauge(m.converged, converged, name)
 	gauge(m.references, float64(f.Stats.Composed), name, "composed")
 	gauge(m.references, float64(f.Stats.Required), name, "required")
 	gauge(m.trackerBytes, float64(f.Stats.Bytes), name)

@@ -273,7 +273,8 @@ func (p *Publisher) firstDue(published *v1alpha1.DependencyWatchStatus) time.Tim
 	if written.After(now) {
 		written = now
 	}
-	due, soon := written.Add(p.interval), now.Add(p.interval/roundsPerInterval)
+	due := written.Add(p.interval)
+	soon := now.Add(p.interval / roundsPerInterval)
 	if due.Before(soon) {
 		return soon
 	}
@@ -285,7 +286,10 @@ func (p *Publisher) firstDue(published *v1alpha1.DependencyWatchStatus) time.Tim
 func (p *Publisher) isDue(name string) bool {
 	due, ok := p.due[name]
 	left := due.Sub(p.clock.Now())
-	return ok && (left <= 0 || left > maxJittered(p.interval))
+	if !ok {
+		return false
+	}
+	return left <= 0 || left > maxJittered(p.interval)
 }
 
 // maxJittered returns the upper bound of a jittered interval.

@@ -76,7 +76,8 @@ func addShards(total *v1alpha1.DependencyWatchStatusStatus, t shard.Topology, pu
 func addConditions(total []commonv1.Condition, name shard.Name, other *v1alpha1.DependencyWatchStatusStatus) {
 	for i, have := range total {
 		c := other.GetCondition(have.Type)
-		isWorse := have.Status == corev1.ConditionTrue || c.Reason == commonv1.ReasonWatchesFailed && have.Reason != c.Reason
+		firstFailedWatch := c.Reason == commonv1.ReasonWatchesFailed && have.Reason != c.Reason
+		isWorse := have.Status == corev1.ConditionTrue || firstFailedWatch
 		if c.Status == corev1.ConditionFalse && isWorse {
 			total[i] = commonv1.False(c.Type, c.Reason, fmt.Sprintf("shard %q: %s", name, c.Message))
 		}
@@ -117,7 +118,8 @@ func addKinds(total, other []v1alpha1.KindStatus) []v1alpha1.KindStatus {
 		total[i].Dependents += k.Dependents
 		total[i].Objects += k.Objects
 		if total[i].Watch == v1alpha1.WatchActive {
-			total[i].Watch, total[i].Message = k.Watch, k.Message
+			total[i].Watch = k.Watch
+			total[i].Message = k.Message
 		}
 	}
 	slices.SortStableFunc(total, func(a, b v1alpha1.KindStatus) int { return cmp.Compare(b.References, a.References) })
@@ -135,7 +137,8 @@ func addWatches(total, other []v1alpha1.SharedWatch) []v1alpha1.SharedWatch {
 		total[i].Objects += w.Objects
 		total[i].Controllers += w.Controllers
 		if total[i].State == v1alpha1.WatchActive {
-			total[i].State, total[i].Message = w.State, w.Message
+			total[i].State = w.State
+			total[i].Message = w.Message
 		}
 	}
 	slices.SortStableFunc(total, func(a, b v1alpha1.SharedWatch) int {

@@ -80,8 +80,10 @@ func takeSnapshot[C controller](xrds []*v1.CompositeResourceDefinition, controll
 	for _, xrd := range xrds {
 		f := xrdState{XRD: xrd.Name, Kind: xrd.GetCompositeGroupVersionKind()}
 		if c, ok := running[xrd.Name]; ok {
-			f.Kind, f.Stats = c.Kind(), c.Tracker().Stats()
-		} else if f.DownReason = downReason(xrd); f.DownReason != "" {
+			f.Kind = c.Kind()
+			f.Stats = c.Tracker().Stats()
+		} else if reason := downReason(xrd); reason != "" {
+			f.DownReason = reason
 			has, err := hasCRD(xrd)
 			if err != nil {
 				return snapshot{}, err

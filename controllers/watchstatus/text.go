@@ -22,12 +22,14 @@ const ellipsis = "…"
 // string. Like the API server, it replaces invalid UTF-8.
 func truncate(text string, limit int) string {
 	text = strings.ToValidUTF8(text, "\uFFFD")
-	size, fits := 0, 0
+	size := 0
+	fits := 0
 	for i, r := range text {
 		if size <= limit-len(ellipsis) {
 			fits = i
 		}
-		if size += jsonLen(r); size > limit {
+		size += jsonLen(r)
+		if size > limit {
 			return text[:fits] + ellipsis
 		}
 	}
