@@ -29,7 +29,8 @@ const (
 	namespace = "crossplane-system"
 	manifests = "examples/packages/manifests"
 
-	oldVersion, newVersion = "v1.0.0", "v1.1.0"
+	oldVersion = "v1.0.0"
+	newVersion = "v1.1.0"
 )
 
 // demo holds the settings, the running components and the state that the scenes share.

@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	devXRs, prodXRs = 5, 25
-	allXRs          = devXRs + prodXRs
+	devXRs  = 5
+	prodXRs = 25
+	allXRs  = devXRs + prodXRs
 
 	dataFile = "orders.log"
 )

@@ -177,10 +177,13 @@ func (n *node) exec(ctx context.Context, account string, command, env []string) 
 	defer log.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append([]string{"KUBECONFIG=" + kubeconfig}, env...), log, log
+	cmd.Env = append([]string{"KUBECONFIG=" + kubeconfig}, env...)
+	cmd.Stdout = log
+	cmd.Stderr = log
 	// Ctrl-C must reach only the demo, which would otherwise report an unexpected exit.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, stopTimeout
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.WaitDelay = stopTimeout
 	if err := cmd.Start(); err != nil {
 		cancel()
 		return nil, err

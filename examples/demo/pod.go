@@ -45,7 +45,8 @@ func (p *pod) isListening(ctx context.Context) bool {
 }
 
 func (n *node) startPod(ctx context.Context, d *appsv1.Deployment) (*pod, error) {
-	root, template := filepath.Join(n.dir, "pods", d.Name), &d.Spec.Template
+	root := filepath.Join(n.dir, "pods", d.Name)
+	template := &d.Spec.Template
 	if err := n.mountSecrets(ctx, root, &template.Spec); err != nil {
 		return nil, err
 	}
@@ -93,7 +94,8 @@ func environment(root string, template *corev1.PodTemplateSpec) []string {
 		fields["metadata.labels['"+key+"']"] = value
 	}
 	variables := template.Spec.Containers[0].Env
-	env, references := make([]string, 0, len(variables)), make([]string, 0, 2*len(variables))
+	env := make([]string, 0, len(variables))
+	references := make([]string, 0, 2*len(variables))
 	for _, v := range variables {
 		value := strings.NewReplacer(references...).Replace(v.Value)
 		if v.ValueFrom != nil && v.ValueFrom.FieldRef != nil {

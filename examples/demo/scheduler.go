@@ -132,7 +132,9 @@ func (d *demo) showCluster() action {
 		d.shell("kubectl get modeldeployments -A", 0, "chat"),
 		d.shell("kubectl get modelreplicas -A", 0, "chat-0"),
 		// The warning's webhook fails open after a second, which a busy machine can exceed.
-		func(ctx context.Context) error { return d.eventually(ctx, func() error { return warning(ctx) }) },
+		func(ctx context.Context) error {
+			return d.eventually(ctx, func() error { return warning(ctx) })
+		},
 	)
 }
 

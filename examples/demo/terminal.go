@@ -16,20 +16,26 @@ import (
 
 const (
 	// ANSI escape sequences.
-	titleStyle, noteStyle, commandStyle, resultStyle = "\x1b[1;33m", "\x1b[36m", "\x1b[1m", "\x1b[1;32m"
-	resetStyle, clearScreen                          = "\x1b[0m", "\x1b[H\x1b[2J"
+	titleStyle   = "\x1b[1;33m"
+	noteStyle    = "\x1b[36m"
+	commandStyle = "\x1b[1m"
+	resultStyle  = "\x1b[1;32m"
+	resetStyle   = "\x1b[0m"
+	clearScreen  = "\x1b[H\x1b[2J"
 )
 
 // printLine wraps a line at spaces. It applies the style only on a terminal.
 func (d *demo) printLine(style, line string) {
 	text := []rune(line)
-	start, space := 0, 0
+	start := 0
+	space := 0
 	for i, r := range text {
 		if r == ' ' {
 			space = i
 		}
 		if d.columns > 0 && i-start >= d.columns && space > start {
-			text[space], start = '\n', space+1
+			text[space] = '\n'
+			start = space + 1
 		}
 	}
 	line = string(text)

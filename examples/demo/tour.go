@@ -7,7 +7,11 @@ const (
 	rolloutStatus = "kubectl crosswatch rollout status logs"
 
 	// Exit codes of diff(1), of kubectl, of the plugin's diff, and of its rollout status.
-	exitDiffers, exitDenied, exitDestructive, exitHalted, exitWaiting = 1, 1, 2, 3, 4
+	exitDiffers     = 1
+	exitDenied      = 1
+	exitDestructive = 2
+	exitHalted      = 3
+	exitWaiting     = 4
 
 	readyPath       = `{.status.conditions[?(@.type=="Ready")].status}`
 	healthyPath     = `{.status.conditions[?(@.type=="Healthy")].status}`

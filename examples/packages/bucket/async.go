@@ -67,8 +67,10 @@ func (m *managed) advance(ctx context.Context) (synced commonv1.Condition, busy 
 	op := value.(*operation)
 	remaining := time.Until(op.due)
 	if op.err == nil && remaining <= 0 {
-		op.due, remaining = time.Now().Add(retryDelay), retryDelay
-		if op.err = m.perform(ctx, op); op.err == nil {
+		op.due = time.Now().Add(retryDelay)
+		remaining = retryDelay
+		op.err = m.perform(ctx, op)
+		if op.err == nil {
 			async.operations.Delete(m.object.GetUID())
 			m.clearFailure()
 			remaining = time.Millisecond // The next reconcile observes the bucket.
@@ -83,7 +85,8 @@ func (m *managed) advance(ctx context.Context) (synced commonv1.Condition, busy 
 	if op.err == nil {
 		return commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess), true
 	}
-	reason, message := "AsyncUpdateFailure", fmt.Sprint("the operation failed: ", op.err)
+	reason := "AsyncUpdateFailure"
+	message := fmt.Sprint("the operation failed: ", op.err)
 	if op.creates {
 		reason = "AsyncCreateFailure"
 	}

@@ -40,5 +40,8 @@ func (p policies) supported() bool {
 // destroy reports whether deleting a managed resource deletes its external resource. An explicit
 // Delete overrides deletionPolicy, which is empty for namespaced kinds.
 func (p policies) destroy(deletionPolicy string) bool {
-	return slices.Contains(p, actionDelete) || slices.Contains(p, actionAll) && deletionPolicy != "Orphan"
+	if slices.Contains(p, actionDelete) {
+		return true
+	}
+	return slices.Contains(p, actionAll) && deletionPolicy != "Orphan"
 }

@@ -89,7 +89,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	}
 	generation := m.object.GetGeneration()
 	synced, err := m.run(ctx)
-	if apierrors.IsConflict(err) || m.deleting() && len(m.object.GetFinalizers()) == 0 {
+	gone := m.deleting() && len(m.object.GetFinalizers()) == 0
+	if apierrors.IsConflict(err) || gone {
 		return reconcile.Result{}, err
 	}
 	if err != nil {
@@ -98,7 +99,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	}
 	if errors.Is(err, errWaitsForBucket) {
 		// No event reports that a bucket has appeared or gone, and a backoff can grow to minutes.
-		m.result.RequeueAfter, err = bucketRetryDelay, nil
+		m.result.RequeueAfter = bucketRetryDelay
+		err = nil
 	}
 	m.Status.SetConditions(synced.WithObservedGeneration(generation))
 	return m.result, errors.Join(err, m.writeStatus(ctx))

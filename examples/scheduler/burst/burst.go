@@ -155,7 +155,10 @@ func (b *Burst) watchUntil(ctx context.Context, done func() bool) error {
 
 func (b *Burst) record(event watch.EventType, replica *unstructured.Unstructured) {
 	cluster, _, _ := unstructured.NestedString(replica.Object, "spec", "clusterName")
-	if before := b.placement[replica.GetName()]; before != "" && (cluster != before || event == watch.Deleted && !b.finishing) {
+	before := b.placement[replica.GetName()]
+	deletedEarly := event == watch.Deleted && !b.finishing
+	leftCluster := cluster != before || deletedEarly
+	if before != "" && leftCluster {
 		b.Evictions++
 	}
 	b.placement[replica.GetName()] = cluster

@@ -64,7 +64,8 @@ func run() error {
 	}
 	mgr.GetWebhookServer().Register("/validate-bucket", &admission.Webhook{Handler: admission.HandlerFunc(validateBucket)})
 	for _, kind := range []string{"Bucket", bucket.KindLogin} {
-		obj, c := newObject(kind), mgr.GetClient()
+		obj := newObject(kind)
+		c := mgr.GetClient()
 		r := &bucket.Reconciler{Client: c, Kind: obj.GroupVersionKind(), Connect: connector(c, *operationTime), Version: *version, CreationTime: *creationTime}
 		if err := ctrl.NewControllerManagedBy(mgr).For(obj).Complete(r); err != nil {
 			return err

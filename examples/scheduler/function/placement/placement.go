@@ -117,7 +117,12 @@ func mostFree(states map[string]*clusterState, gpus int64) *clusterState {
 		if r.free < gpus {
 			continue
 		}
-		if best == nil || r.free > best.free || r.free == best.free && r.name < best.name {
+		if best == nil {
+			best = r
+			continue
+		}
+		winsTie := r.free == best.free && r.name < best.name
+		if r.free > best.free || winsTie {
 			best = r
 		}
 	}
