@@ -42,7 +42,8 @@ func main() {
 
 func rules(rbacManager bool) map[string]rule {
 	parse := func(args ...string) (*flag.FlagSet, error) {
-		options, flags := app.NewOptions(), flag.NewFlagSet("", flag.ExitOnError)
+		options := app.NewOptions()
+		flags := flag.NewFlagSet("", flag.ExitOnError)
 		_, err := options.ParseFlags(flags, rbacManager, args)
 		return flags, err
 	}

@@ -70,7 +70,8 @@ func compile(ctx context.Context, o options, platform v1.Platform) ([]byte, erro
 	cmd.Dir = o.source
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+platform.OS, "GOARCH="+platform.Architecture)
 	var output bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &output, &output
+	cmd.Stdout = &output
+	cmd.Stderr = &output
 	if err := cmd.Run(); err != nil {
 		return nil, fmt.Errorf("cannot compile the operator for %s: %w: %s", platform, err, bytes.TrimSpace(output.Bytes()))
 	}
