@@ -30,14 +30,17 @@ func AddTrackingKeys(manifest, live *unstructured.Unstructured) {
 	}
 	// Manifests also use this label. Argo CD sets it to the Application's name, which starts the ID.
 	const instance = "app.kubernetes.io/instance"
-	if id := live.GetAnnotations()[ArgoTrackingID]; UsesArgoCD(live) && (id == "" || strings.HasPrefix(id, live.GetLabels()[instance]+":")) {
+	id := live.GetAnnotations()[ArgoTrackingID]
+	namesApplication := id == "" || strings.HasPrefix(id, live.GetLabels()[instance]+":")
+	if UsesArgoCD(live) && namesApplication {
 		keys = append(keys, instance)
 	}
 	for field, stored := range map[string]map[string]string{"labels": live.GetLabels(), "annotations": live.GetAnnotations()} {
 		own, _, _ := unstructured.NestedFieldNoCopy(manifest.Object, "metadata", field)
 		entries, isMap := own.(map[string]any)
 		merged := pick(stored, keys)
-		if len(merged) > 0 && (isMap || own == nil) { // Validation reports any other type.
+		canMerge := isMap || own == nil // Validation reports any other type.
+		if len(merged) > 0 && canMerge {
 			maps.Copy(merged, entries)
 			_ = unstructured.SetNestedMap(manifest.Object, merged, "metadata", field) // The manifest has a name, and so a map.
 		}
