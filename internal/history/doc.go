@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package history records what the reconciles of XRs do. The same calls feed an in-memory Store,
-// which "kubectl crosswatch why" reads, and OpenTelemetry traces.
+// which "kubectl crosswatch why" reads, and OpenTelemetry spans.
 //
 // A Recording travels in the reconcile's context. StartStep and StartWrite do nothing in a context
 // without one, so code that is shared with previews and other controllers calls them

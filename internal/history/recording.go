@@ -23,7 +23,7 @@ import (
 )
 
 const (
-	// maxWrites limits the writes that are stored for one reconcile. Traces contain all of them.
+	// maxWrites limits the writes that are stored for one reconcile. Each write still gets a span.
 	maxWrites = 100
 	// maxName limits names, in bytes. A function can return a name of any length.
 	maxName = 253
@@ -73,7 +73,7 @@ type Outcome struct {
 	Error string
 }
 
-// End stores the reconcile and ends its trace. It does nothing to a nil Recording.
+// End stores the reconcile and ends its span. It does nothing to a nil Recording.
 func (r *Recording) End(outcome Outcome) {
 	if r == nil {
 		return
@@ -81,8 +81,11 @@ func (r *Recording) End(outcome Outcome) {
 	r.mu.Lock()
 	reconcile := r.reconcile
 	r.mu.Unlock()
-	reconcile.StartTime, reconcile.Duration = metav1.NewMicroTime(r.root.start), r.root.elapsed()
-	reconcile.Result, reconcile.Revision, reconcile.Error = outcome.Result, outcome.Revision, outcome.Error
+	reconcile.StartTime = metav1.NewMicroTime(r.root.start)
+	reconcile.Duration = r.root.elapsed()
+	reconcile.Result = outcome.Result
+	reconcile.Revision = outcome.Revision
+	reconcile.Error = outcome.Error
 	if span := r.root.span; span != nil {
 		reconcile.TraceID = span.SpanContext().TraceID().String()
 		endReconcileSpan(span, referenceTo(r.xr), reconcile)
@@ -96,7 +99,7 @@ func (r *Recording) End(outcome Outcome) {
 type interval struct {
 	recording *Recording // nil if the reconcile is not recorded
 	start     time.Time
-	span      trace.Span // nil unless the trace is sampled
+	span      trace.Span // nil unless the span is sampled
 }
 
 func startInterval(ctx context.Context, operation, target string) (context.Context, interval) {
@@ -107,7 +110,8 @@ func startInterval(ctx context.Context, operation, target string) (context.Conte
 	i := interval{recording: recording, start: time.Now()}
 	if tracer := recording.recorder.Tracer; tracer != nil {
 		// The context of an unsampled span passes the sampling decision to its children.
-		if ctx, i.span = tracer.Start(ctx, operation+" "+target); !i.span.IsRecording() {
+		ctx, i.span = tracer.Start(ctx, operation+" "+target)
+		if !i.span.IsRecording() {
 			i.span = nil
 		}
 	}
@@ -198,7 +202,8 @@ func (b *Buffer) Capture(ctx context.Context) context.Context {
 	if !ok {
 		return ctx
 	}
-	b.parent, b.held.recorder = parent, parent.recorder
+	b.parent = parent
+	b.held.recorder = parent.recorder
 	return context.WithValue(ctx, recordingKey{}, &b.held)
 }
 

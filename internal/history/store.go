@@ -73,7 +73,8 @@ func (s *Store) Reconciles(xr types.UID) []v1alpha1.Reconcile {
 	if h, ok := s.xrs[xr]; ok {
 		for _, stored := range slices.Backward(h.reconciles) {
 			r := *stored
-			r.Steps, r.Writes = slices.Clone(r.Steps), slices.Clone(r.Writes)
+			r.Steps = slices.Clone(r.Steps)
+			r.Writes = slices.Clone(r.Writes)
 			out = append(out, r)
 		}
 	}
@@ -91,7 +92,10 @@ func (s *Store) add(tenantName string, xr types.UID, reconcile v1alpha1.Reconcil
 	h.tenant.xrs.MoveToBack(h.element)
 	s.resizeLocked(h, size)
 
-	for len(h.reconciles) > maxReconciles || len(h.reconciles) > 1 && h.bytes > s.limit/xrShares {
+	for len(h.reconciles) > maxReconciles {
+		s.evictLocked(h)
+	}
+	for len(h.reconciles) > 1 && h.bytes > s.limit/xrShares {
 		s.evictLocked(h)
 	}
 	for s.bytes > s.limit {
@@ -171,7 +175,8 @@ func (h tenantHeap) Less(i, j int) bool { return h[i].bytes > h[j].bytes }
 
 func (h tenantHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].index, h[j].index = i, j
+	h[i].index = i
+	h[j].index = j
 }
 
 func (h *tenantHeap) Push(x any) {

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package tracing configures the export of OpenTelemetry traces from the variables in
+// Package tracing configures the export of OpenTelemetry spans from the variables in
 // https://opentelemetry.io/docs/specs/otel/configuration/sdk-environment-variables/.
 package tracing
 
