@@ -218,7 +218,8 @@ func (a *Applier) ObserveLive(in Request, live *unstructured.Unstructured) {
 		}
 		return
 	}
-	if in.Live = live; a.IsStale(in) {
+	in.Live = live
+	if a.IsStale(in) {
 		a.history.markVerified(in.Owner, record{key: keyOf(in), version: versionOf(live)})
 	}
 }

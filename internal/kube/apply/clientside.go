@@ -39,7 +39,10 @@ var controllerFields = fieldpath.NewSet(
 func clientSideEntry(live *unstructured.Unstructured, in Request) int {
 	entries := xr.ManagedFields(live)
 	serverSide := slices.ContainsFunc(entries, func(e xr.ManagedFieldsEntry) bool {
-		return e.Applied && (e.Manager == in.FieldManager || v1.IsPredecessor(e.Manager, in.FieldManager))
+		if !e.Applied {
+			return false
+		}
+		return e.Manager == in.FieldManager || v1.IsPredecessor(e.Manager, in.FieldManager)
 	})
 	return slices.IndexFunc(entries, func(e xr.ManagedFieldsEntry) bool {
 		switch {
@@ -47,9 +50,11 @@ func clientSideEntry(live *unstructured.Unstructured, in Request) int {
 			return false
 		case live.GetUID() == in.Owner:
 			return e.Subresource == "status"
+		case e.Subresource != "":
+			return false
 		}
 		// Without the annotation, an entry next to a server-side apply belongs to another controller.
-		return e.Subresource == "" && (!serverSide || e.Owns("metadata", "annotations", v1.AnnotationCompositionResourceName))
+		return !serverSide || e.Owns("metadata", "annotations", v1.AnnotationCompositionResourceName)
 	})
 }
 
@@ -72,7 +77,8 @@ func upgradeClientSideEntry(live *unstructured.Unstructured, in Request) ([]meta
 	}
 
 	upgraded := entries[i]
-	upgraded.Manager, upgraded.Operation = in.FieldManager, metav1.ManagedFieldsOperationApply
+	upgraded.Manager = in.FieldManager
+	upgraded.Operation = metav1.ManagedFieldsOperationApply
 	if upgraded.FieldsV1, err = encodeFields(composed); err != nil {
 		return nil, err
 	}

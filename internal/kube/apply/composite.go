@@ -95,7 +95,8 @@ func takenOverFields(live *unstructured.Unstructured) (paths [][]string) {
 
 // releaseTakenOverFields removes takenOverFields from the object's update entries.
 func releaseTakenOverFields(live *unstructured.Unstructured) error {
-	entries, paths := live.GetManagedFields(), setOf(takenOverFields(live))
+	entries := live.GetManagedFields()
+	paths := setOf(takenOverFields(live))
 	for i, entry := range entries {
 		if paths.Empty() || entry.Manager != v1.ClientSideManager {
 			continue

@@ -4,7 +4,6 @@
 package apply
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -37,8 +36,11 @@ func (a *Applier) sendAllowingEmpty(ctx context.Context, in Request) (*unstructu
 			patched, err = a.removeLastEntries(ctx, in)
 			return err
 		})
-		if patchErr != nil || !patched {
-			return nil, cmp.Or(patchErr, err)
+		if patchErr != nil {
+			return nil, patchErr
+		}
+		if !patched {
+			return nil, err
 		}
 		result, err = a.send(ctx, in)
 	}
@@ -145,7 +147,8 @@ func emptyingOperations(pointer string, own fields, others []fields, desired, li
 // list itself.
 func remainsEmpty(others []fields, desired any) bool {
 	ownsEntries := func(other fields) bool { return len(other.parts()) > 0 }
-	return isEmpty(desired) && (desired != nil || len(others) > 0) && !slices.ContainsFunc(others, ownsEntries)
+	containerWanted := desired != nil || len(others) > 0
+	return isEmpty(desired) && containerWanted && !slices.ContainsFunc(others, ownsEntries)
 }
 
 // lostContainer reports whether an apply removed a desired map or list, or set it to null. One that

@@ -29,7 +29,10 @@ import (
 // object, in.Live if no migration was needed, or nil if the object was deleted. The object must be
 // one of the resources of the XR in.Owner.
 func (a *Applier) MigrateManagedFields(ctx context.Context, in Request) (*unstructured.Unstructured, error) {
-	if in.Live == nil || !hasPredecessor(in.Live, in) && restoreMarker(in.Live, in) == nil {
+	if in.Live == nil {
+		return nil, nil
+	}
+	if !hasPredecessor(in.Live, in) && restoreMarker(in.Live, in) == nil {
 		return in.Live, nil
 	}
 	return a.editEntries(ctx, in, func(live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
@@ -50,7 +53,8 @@ func (a *Applier) editEntries(ctx context.Context, in Request, edit edit) (*unst
 			return err
 		}
 		entries, err := edit(live)
-		if stored = live; err != nil || reflect.DeepEqual(entries, live.GetManagedFields()) {
+		stored = live
+		if err != nil || reflect.DeepEqual(entries, live.GetManagedFields()) {
 			return err
 		}
 		entries, err = a.withoutRemovedVersions(ctx, in, live, entries)
@@ -111,8 +115,10 @@ func mergeDuplicates(entries []metav1.ManagedFieldsEntry) ([]metav1.ManagedField
 	var out []metav1.ManagedFieldsEntry
 	for _, entry := range entries {
 		same := slices.IndexFunc(out, func(e metav1.ManagedFieldsEntry) bool {
-			return e.Manager == entry.Manager && e.Operation == entry.Operation && e.Subresource == entry.Subresource &&
-				(e.Operation == metav1.ManagedFieldsOperationApply || e.APIVersion == entry.APIVersion)
+			if e.Manager != entry.Manager || e.Operation != entry.Operation || e.Subresource != entry.Subresource {
+				return false
+			}
+			return e.Operation == metav1.ManagedFieldsOperationApply || e.APIVersion == entry.APIVersion
 		})
 		if same < 0 {
 			out = append(out, entry)
@@ -128,9 +134,12 @@ func mergeDuplicates(entries []metav1.ManagedFieldsEntry) ([]metav1.ManagedField
 }
 
 func unionOf(a, b *metav1.FieldsV1) (*metav1.FieldsV1, error) {
-	left, leftErr := decodeFields(a)
-	right, rightErr := decodeFields(b)
-	if err := cmp.Or(leftErr, rightErr); err != nil {
+	left, err := decodeFields(a)
+	if err != nil {
+		return nil, err
+	}
+	right, err := decodeFields(b)
+	if err != nil {
 		return nil, err
 	}
 	return encodeFields(left.Union(right))

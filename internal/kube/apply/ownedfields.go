@@ -36,7 +36,10 @@ func (f fields) at(key string) fields {
 }
 
 // isLeaf also accepts the form in which informers store an empty map that another manager has filled.
-func (f fields) isLeaf() bool { return len(f) == 0 || len(f) == 1 && f[itself] != nil }
+func (f fields) isLeaf() bool {
+	onlyItself := len(f) == 1 && f[itself] != nil
+	return len(f) == 0 || onlyItself
+}
 
 func (f fields) parts() []string {
 	return slices.DeleteFunc(sortedKeys(f), func(key string) bool { return key == itself })
@@ -83,9 +86,11 @@ func (f fields) partsOf(in any) []part {
 
 func resolve(key string, in any) part {
 	element, err := fieldpath.DeserializePathElement(key)
+	if err != nil {
+		return part{key: key} // An unknown key selects nothing.
+	}
 	list, _ := in.([]any)
 	switch {
-	case err != nil: // An unknown key selects nothing.
 	case element.FieldName != nil:
 		if v, ok := fieldOf(in, *element.FieldName); ok {
 			return part{key: key, values: []any{v}}
@@ -141,7 +146,8 @@ func hashFields(set fields, live, desired any) uint64 {
 	_, ownsItself := set[itself]
 	hash := jsonhash.Of(ownsItself)
 	for _, p := range set.partsOf(live) {
-		values, wanted := jsonhash.EmptyList, first(resolve(p.key, desired).values)
+		values := jsonhash.EmptyList
+		wanted := first(resolve(p.key, desired).values)
 		for _, v := range p.values {
 			values = jsonhash.Append(values, hashValue(set.at(p.key), v, wanted))
 		}

@@ -87,7 +87,8 @@ func (h *recordStore) markDeleted(owner types.UID, key uint64, now time.Time) {
 	have := h.byOwner[owner]
 	have.last = now
 	have.records = slices.DeleteFunc(have.records, func(r record) bool {
-		return r.key == key || r.version == versionDeleted && now.Sub(time.Unix(0, int64(r.owned))) > StaleCacheTimeout
+		expiredDeletion := r.version == versionDeleted && now.Sub(time.Unix(0, int64(r.owned))) > StaleCacheTimeout
+		return r.key == key || expiredDeletion
 	})
 	have.records = append(have.records, record{key: key, version: versionDeleted, owned: uint64(now.UnixNano())})
 	h.byOwner[owner] = have

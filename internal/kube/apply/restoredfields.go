@@ -43,7 +43,8 @@ func restoreEntry(live *unstructured.Unstructured, in Request) int {
 // whole object, so no field could otherwise be removed when the pipeline stops desiring it. The
 // fields are not taken over, because they include those that providers and other controllers set.
 func releaseRestoredFields(entry *metav1.ManagedFieldsEntry, manager string) {
-	entry.Manager, entry.Operation = manager, metav1.ManagedFieldsOperationApply
+	entry.Manager = manager
+	entry.Operation = metav1.ManagedFieldsOperationApply
 	// The API server drops an empty entry, and would then assign all fields to "before-first-apply".
 	entry.FieldsV1 = metav1.NewFieldsV1(`{"f:metadata":{"f:ownerReferences":{}}}`)
 }

@@ -174,12 +174,13 @@ func RedactSecretError(err error, object *unstructured.Unstructured) error {
 		return err
 	}
 	status := response.Status()
+	// An admission denial is always redacted: it can quote any part of the old or new value, in any
+	// encoding.
 	summary := admissionDenial.FindString(status.Message)
-	switch {
-	case summary != "": // Admission can quote any part of the old or new value, in any encoding.
-	case apierrors.IsForbidden(err), apierrors.IsNotFound(err), !quotesData(status.Message, object):
-		return err
-	default:
+	if summary == "" {
+		if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || !quotesData(status.Message, object) {
+			return err
+		}
 		summary = fmt.Sprintf("the API server responded with status %d%s", status.Code, rejectedPaths(status))
 	}
 	return &apierrors.StatusError{ErrStatus: metav1.Status{

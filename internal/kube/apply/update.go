@@ -23,7 +23,8 @@ func (a *Applier) Update(ctx context.Context, in Request) (*unstructured.Unstruc
 	last, _, known := a.history.get(in.Owner, rec.key)
 	same := known && last.desired == rec.desired
 	// The version is equal if the API server did not keep a value of the last update.
-	if same && last.version == rec.version && rec.version != 0 || contains(in.Live.Object, in.Object.Object) {
+	alreadySent := same && last.version == rec.version && rec.version != 0
+	if alreadySent || contains(in.Live.Object, in.Object.Object) {
 		a.history.markVerified(in.Owner, rec)
 		return in.Live, Unchanged, nil
 	}

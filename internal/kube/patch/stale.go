@@ -52,7 +52,8 @@ func IsStale(err error) bool {
 // read. It makes NotFound and AlreadyExists stale, which in other requests can be real failures. The
 // message and the API status are preserved.
 func MarkStale(err error) error {
-	if (apierror.IsObjectNotFound(err) || apierrors.IsAlreadyExists(err)) && !apierror.IsWebhookDenial(err) {
+	existenceChanged := apierror.IsObjectNotFound(err) || apierrors.IsAlreadyExists(err)
+	if existenceChanged && !apierror.IsWebhookDenial(err) {
 		return staleError{err}
 	}
 	return err

@@ -145,7 +145,9 @@ func (i *Index) OnChange(ctx context.Context, f func(*Usage)) error {
 		}
 	}
 	handler := toolscache.ResourceEventHandlerFuncs{AddFunc: notify, DeleteFunc: notify, UpdateFunc: func(before, after any) {
-		if a, b := fromEvent(before), fromEvent(after); a == nil || b == nil || stateOf(a) != stateOf(b) {
+		a := fromEvent(before)
+		b := fromEvent(after)
+		if a == nil || b == nil || stateOf(a) != stateOf(b) {
 			notify(before)
 			notify(after)
 		}

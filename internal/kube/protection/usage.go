@@ -76,7 +76,8 @@ func (u *Usage) Used() Target {
 	t := Target{APIVersion: of.APIVersion, Kind: of.Kind}
 	switch {
 	case of.ResourceRef != nil && of.ResourceRef.Name != "":
-		t.Namespace, t.Name = of.ResourceRef.Namespace, of.ResourceRef.Name
+		t.Namespace = of.ResourceRef.Namespace
+		t.Name = of.ResourceRef.Name
 	case of.ResourceSelector != nil:
 		t.Namespace = of.ResourceSelector.Namespace
 	}
@@ -113,7 +114,8 @@ func (u *Usage) Details() string {
 	if u.Spec.Reason != nil {
 		return *u.Spec.Reason
 	}
-	using, used := u.Using(), u.Used()
+	using := u.Using()
+	used := u.Used()
 	details := fmt.Sprintf("%s/%s uses %s/%s", using.Kind, cmp.Or(using.Name, unresolved), used.Kind, cmp.Or(used.Name, unresolved))
 	if ref := u.Spec.Of.ResourceRef; ref != nil && ref.Namespace != "" {
 		details += " in namespace " + ref.Namespace

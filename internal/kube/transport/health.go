@@ -88,10 +88,12 @@ func (h *Health) requestFinished(o outcome) {
 	h.inFlight--
 	switch o {
 	case outcomeResponded:
-		h.failed, h.since = false, h.clock.Now()
+		h.failed = false
+		h.since = h.clock.Now()
 	case outcomeFailed:
 		h.failed = true
 	case outcomeCanceled:
+		// A canceled request says nothing about the API server's health.
 	}
 	if h.inFlight == 0 && !h.failed {
 		h.since = time.Time{}
