@@ -70,7 +70,8 @@ func (f *Fence) expireLocked() {
 func (f *Fence) Check(*http.Request) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.expireLocked(); f.closed {
+	f.expireLocked()
+	if f.closed {
 		return errLeaseLost
 	}
 	return nil

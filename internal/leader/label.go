@@ -69,7 +69,8 @@ func (l PodLabeler) moveLeaderLabel(ctx context.Context, name string) error {
 
 func (l PodLabeler) label(ctx context.Context, name, value string) error {
 	pod := &corev1.Pod{}
-	pod.Namespace, pod.Name = l.Namespace, name
+	pod.Namespace = l.Namespace
+	pod.Name = name
 	patch := fmt.Sprintf(`{"metadata":{"labels":{%q:%s}}}`, labelLeader, value)
 	if err := l.Writer.Patch(ctx, pod, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
 		return fmt.Errorf("cannot label pod %q: %w", name, err)

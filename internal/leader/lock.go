@@ -165,7 +165,8 @@ func (l *monitoredLeases) write(ctx context.Context, desired *coordinationv1.Lea
 	lease, err := request()
 	if err == nil {
 		l.fence.renewed(sent)
-		l.acquired, l.version = true, lease.ResourceVersion
+		l.acquired = true
+		l.version = lease.ResourceVersion
 	}
 	return lease, err
 }
