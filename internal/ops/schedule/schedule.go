@@ -54,7 +54,8 @@ func parse(text string) (cron.Schedule, error) {
 // Slots considers the slots after last. It returns the latest that is not after now, or the zero
 // time if there is none, and the first that is after now.
 func (s Schedule) Slots(last, now time.Time) (due, next time.Time) {
-	last, now = last.UTC().Truncate(time.Second), now.UTC()
+	last = last.UTC().Truncate(time.Second)
+	now = now.UTC()
 	if first := s.cron.Next(last); first.After(now) {
 		return time.Time{}, first
 	}

@@ -116,7 +116,8 @@ func (s *Set) Create(ctx context.Context, op *opsv1alpha1.Operation) (existing *
 	if existing, err = s.admit(ctx, op.Name); existing != nil || err != nil {
 		return existing, err
 	}
-	switch err = s.clients.Client.Create(ctx, op); {
+	err = s.clients.Client.Create(ctx, op)
+	switch {
 	case err == nil:
 		s.operations = append(s.operations, *op)
 	case apierrors.IsAlreadyExists(err):
@@ -174,14 +175,16 @@ func (s *Set) prune(ctx context.Context) error {
 	slices.SortFunc(s.operations, newestFirst)
 	for i := range s.operations {
 		op := &s.operations[i]
-		switch result := op.Status.GetCondition(commonv1.TypeSucceeded).Status; {
-		case op.IsActive() || op.DeletionTimestamp != nil:
-		case room[result] > 0:
+		if op.IsActive() || op.DeletionTimestamp != nil {
+			continue
+		}
+		result := op.Status.GetCondition(commonv1.TypeSucceeded).Status
+		if room[result] > 0 {
 			room[result]--
-		default:
-			if err := s.delete(ctx, op); err != nil {
-				return Failure(ReasonPruneOperations, err)
-			}
+			continue
+		}
+		if err := s.delete(ctx, op); err != nil {
+			return Failure(ReasonPruneOperations, err)
 		}
 	}
 	return nil

@@ -51,7 +51,8 @@ func validateOperationSpec(spec *opsv1alpha1.OperationSpec, path *field.Path) fi
 }
 
 func validateOperationSet(name string, spec *opsv1alpha1.OperationSetSpec) field.ErrorList {
-	template, path := &spec.OperationTemplate, field.NewPath("spec", "operationTemplate")
+	template := &spec.OperationTemplate
+	path := field.NewPath("spec", "operationTemplate")
 	errs := slices.Concat(
 		validateNonnegative(spec.SuccessfulHistoryLimit, field.NewPath("spec", "successfulHistoryLimit")),
 		validateNonnegative(spec.FailedHistoryLimit, field.NewPath("spec", "failedHistoryLimit")),
