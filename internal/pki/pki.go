@@ -193,9 +193,11 @@ func sign(template *x509.Certificate, issuer *CA, generate keyGenerator) (Pair, 
 	if err != nil {
 		return Pair{}, err
 	}
-	parent, signer := template, key
+	parent := template
+	signer := key
 	if issuer != nil {
-		parent, signer = issuer.certificate, issuer.signer
+		parent = issuer.certificate
+		signer = issuer.signer
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
 	if err != nil {

@@ -98,13 +98,15 @@ func (r Rotator) RotateCA(current map[string][]byte, known []*x509.Certificate, 
 	var err error
 	switch {
 	case active == nil && next != nil:
-		active, next = next, nil
+		active = next
+		next = nil
 	case active == nil:
 		active, err = r.newCA(now)
 	case next == nil && !now.Before(RenewalTime(active.Certificate())):
 		next, err = r.newCA(now)
 	case next != nil && !now.Before(r.activationTime(next)):
-		active, next = next, nil
+		active = next
+		next = nil
 	}
 	if err != nil {
 		return nil, 0, err
@@ -123,7 +125,8 @@ func (r Rotator) data(active, next *CA, known []*x509.Certificate, now time.Time
 	trusted := []*x509.Certificate{active.Certificate()}
 	nextChange := RenewalTime(active.Certificate())
 	if next != nil {
-		data[keyNextCertificate], data[keyNextPrivate] = next.Pair().Certificate, next.Pair().Key
+		data[keyNextCertificate] = next.Pair().Certificate
+		data[keyNextPrivate] = next.Pair().Key
 		trusted = append(trusted, next.Certificate())
 		nextChange = r.activationTime(next)
 	}
