@@ -149,7 +149,8 @@ func (c *Caller) kind(ctx context.Context, gvk schema.GroupVersionKind) (resolve
 
 // isValidGroupVersion keeps arbitrary input out of the path of the operator's discovery request.
 func isValidGroupVersion(gvk schema.GroupVersionKind) bool {
-	return len(validation.IsDNS1123Label(gvk.Version)) == 0 && (gvk.Group == "" || len(validation.IsDNS1123Subdomain(gvk.Group)) == 0)
+	validGroup := gvk.Group == "" || len(validation.IsDNS1123Subdomain(gvk.Group)) == 0
+	return validGroup && len(validation.IsDNS1123Label(gvk.Version)) == 0
 }
 
 // privateError has no Unwrap method, so that an API error that the operator received is logged

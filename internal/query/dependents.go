@@ -74,7 +74,10 @@ type edge struct {
 func (t *traversal) run(ctx context.Context) error {
 	root := &node{id: idOf(t.spec.Object), version: t.spec.Object.GroupVersionKind().Version, labels: t.spec.Labels}
 	t.visited = map[objectID]*node{root.id: root}
-	for level := []*node{root}; len(level) > 0; level, t.next = t.next, nil {
+	t.next = []*node{root}
+	for len(t.next) > 0 {
+		level := t.next
+		t.next = nil
 		slices.SortFunc(level, func(a, b *node) int { return compareIDs(a.id, b.id) })
 		for batch := range slices.Chunk(level, lookupBatch) {
 			remote := t.caller.peers.lookUp(ctx, batch)
@@ -164,8 +167,8 @@ func (t *traversal) visit(ctx context.Context, via *node, found *dependency.Kind
 		return nil, false, err
 	}
 	id := objectID{kind.GroupKind(), key}
-	if n, repeated = t.visited[id]; repeated {
-		return n, true, nil
+	if seen, ok := t.visited[id]; ok {
+		return seen, true, nil
 	}
 	n = &node{id: id, version: kind.Version, depth: via.depth + 1, parent: via}
 	t.visited[id] = n

@@ -142,6 +142,7 @@ func writeError(w http.ResponseWriter, r *http.Request, err error) {
 	var public *apierrors.StatusError
 	switch {
 	case errors.As(err, &public):
+		// The error is already a Status for the caller.
 	case r.Context().Err() != nil:
 		public = apierrors.NewServiceUnavailable("the query timed out, or the replica is stopping")
 	default:

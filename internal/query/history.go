@@ -133,7 +133,8 @@ func redactReconcile(ctx context.Context, caller *Caller, namespace string, r *v
 func hideUnreadable(ctx context.Context, caller *Caller, ref *v1alpha1.ObjectReference) (hidden bool, err error) {
 	allowed, err := caller.CanGet(ctx, *ref)
 	if !allowed {
-		ref.Namespace, ref.Name = "", ""
+		ref.Namespace = ""
+		ref.Name = ""
 	}
 	return !allowed, err
 }

@@ -66,11 +66,13 @@ func (l *tenantLimiter) acquire(ctx context.Context, u user.Info) (release func(
 func (l *tenantLimiter) add(tenant string, delta int) (queue *tenantQueue, admitted int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if queue = l.tenants[tenant]; queue == nil {
+	queue = l.tenants[tenant]
+	if queue == nil {
 		queue = &tenantQueue{running: make(chan struct{}, maxRunning)}
 		l.tenants[tenant] = queue
 	}
-	if queue.admitted += delta; queue.admitted == 0 {
+	queue.admitted += delta
+	if queue.admitted == 0 {
 		delete(l.tenants, tenant)
 	}
 	return queue, queue.admitted

@@ -61,11 +61,13 @@ func (p Pipelines) callersOf(ctx context.Context, calls func(v1.PipelineStep) bo
 }
 
 func (p Pipelines) compositionsAndXRsCalling(ctx context.Context, calls func(v1.PipelineStep) bool) ([]dependency.KindDependents, error) {
-	compositions, revisions := &v1.CompositionList{}, &v1.CompositionRevisionList{}
+	compositions := &v1.CompositionList{}
+	revisions := &v1.CompositionRevisionList{}
 	if err := errors.Join(p.list(ctx, compositions), p.list(ctx, revisions)); err != nil {
 		return nil, err
 	}
-	compositionNames, revisionNames := sets.New[string](), sets.New[string]()
+	compositionNames := sets.New[string]()
+	revisionNames := sets.New[string]()
 	for i := range compositions.Items {
 		if c := &compositions.Items[i]; slices.ContainsFunc(c.Spec.Pipeline, calls) {
 			compositionNames.Insert(c.Name)
@@ -77,19 +79,23 @@ func (p Pipelines) compositionsAndXRsCalling(ctx context.Context, calls func(v1.
 		}
 	}
 	xrs, err := p.selectXRs(ctx, func(x xr.XR, d *v1.CompositeResourceDefinition) bool {
+		if revisionNames.Has(x.CompositionRevisionRef()) {
+			return true
+		}
 		// An XR that is not pinned may be waiting to move to the latest revision.
-		return revisionNames.Has(x.CompositionRevisionRef()) ||
-			(revision.Pinned(x, d) == "" && compositionNames.Has(revision.NamedComposition(x, d)))
+		return revision.Pinned(x, d) == "" && compositionNames.Has(revision.NamedComposition(x, d))
 	})
 	return append(xrs, templates(v1.GroupVersion.WithKind(v1.KindComposition), compositionNames)), err
 }
 
 func (p Pipelines) operationsCalling(ctx context.Context, calls func(v1.PipelineStep) bool) ([]dependency.KindDependents, error) {
-	crons, watches := &opsv1alpha1.CronOperationList{}, &opsv1alpha1.WatchOperationList{}
+	crons := &opsv1alpha1.CronOperationList{}
+	watches := &opsv1alpha1.WatchOperationList{}
 	if err := errors.Join(p.list(ctx, crons), p.list(ctx, watches)); err != nil {
 		return nil, err
 	}
-	cronNames, watchNames := sets.New[string](), sets.New[string]()
+	cronNames := sets.New[string]()
+	watchNames := sets.New[string]()
 	for i := range crons.Items {
 		if o := &crons.Items[i]; slices.ContainsFunc(o.Spec.OperationTemplate.Spec.Steps(), calls) {
 			cronNames.Insert(o.Name)

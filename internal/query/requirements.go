@@ -128,7 +128,8 @@ func (q *requirementsQuery) describe(ctx context.Context, r dependency.Requireme
 
 // add appends the part of item that follows q.last to the page, and reports whether all of it fit.
 func (q *requirementsQuery) add(key string, item v1alpha1.Requirement) bool {
-	if item.Continued = key == q.last.Requirement; item.Continued {
+	item.Continued = key == q.last.Requirement
+	if item.Continued {
 		item.Matches = slices.DeleteFunc(item.Matches, func(m v1alpha1.ObjectReference) bool { return compareKeys(idOf(m).Key, q.last.Match) <= 0 })
 		if len(item.Matches) == 0 {
 			return true

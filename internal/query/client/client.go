@@ -65,7 +65,8 @@ func (c *Client) explain(ctx context.Context, err error) error {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	// The API's RBAC rules are installed with it, so most users get Forbidden if it is missing.
-	if (apierrors.IsNotFound(err) || apierrors.IsForbidden(err)) && c.isMissing(ctx) {
+	mayBeMissing := apierrors.IsNotFound(err) || apierrors.IsForbidden(err)
+	if mayBeMissing && c.isMissing(ctx) {
 		return ErrNotInstalled
 	}
 	return err
@@ -97,7 +98,8 @@ func (c *Client) Requirements(ctx context.Context, spec v1alpha1.RequirementsSpe
 				all.Items = append(all.Items, item)
 			}
 		}
-		if spec.Continue = page.Continue; spec.Continue == "" {
+		spec.Continue = page.Continue
+		if spec.Continue == "" {
 			return all, nil
 		}
 	}
