@@ -49,11 +49,13 @@ func (t Topology) OwnerOfKind(kind schema.GroupKind) Name {
 	for i := range t.XRDs {
 		xrd := &t.XRDs[i]
 		isClaim := xrd.Spec.ClaimNames != nil && xrd.Spec.ClaimNames.Kind == kind.Kind
-		if xrd.Spec.Group != kind.Group || xrd.Spec.Names.Kind != kind.Kind && !isClaim {
+		namesKind := xrd.Spec.Names.Kind == kind.Kind || isClaim
+		if xrd.Spec.Group != kind.Group || !namesKind {
 			continue
 		}
 		// If several XRDs name the kind, only one of them has had a controller.
-		if owner = Assigned(xrd); xrd.Status.Controllers.CompositeResourceType.Kind != "" {
+		owner = Assigned(xrd)
+		if xrd.Status.Controllers.CompositeResourceType.Kind != "" {
 			break
 		}
 	}
