@@ -108,7 +108,8 @@ func (c diskCache) evict() {
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	var size int64
 	for _, f := range files {
-		if size += f.Size(); size > c.maxBytes && time.Since(f.ModTime()) > pullTimeout {
+		size += f.Size()
+		if size > c.maxBytes && time.Since(f.ModTime()) > pullTimeout {
 			os.Remove(filepath.Join(c.dir, f.Name()))
 		}
 	}

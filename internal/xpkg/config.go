@@ -53,11 +53,13 @@ func ConfigFor(ctx context.Context, reader client.Reader, ref string) (Config, e
 		config.Applied = append(config.Applied, pkgv1.ImageConfigReference{Name: c.Name, Reason: pkgv1.ImageConfigReasonPullSecret})
 	}
 	if c, _ := bestMatch(list.Items, config.Image, func(s spec) bool { return s.Verification != nil }); c != nil {
-		config.Verification, config.VerificationSource = c.Spec.Verification, c.Name
+		config.Verification = c.Spec.Verification
+		config.VerificationSource = c.Name
 		config.Applied = append(config.Applied, pkgv1.ImageConfigReference{Name: c.Name, Reason: pkgv1.ImageConfigReasonVerify})
 	}
 	if c, _ := bestMatch(list.Items, config.Image, setsRuntimeConfig); c != nil {
-		config.RuntimeConfig, config.RuntimeConfigSource = c.Spec.Runtime.ConfigRef.Name, c.Name
+		config.RuntimeConfig = c.Spec.Runtime.ConfigRef.Name
+		config.RuntimeConfigSource = c.Name
 	}
 	return config, nil
 }
@@ -80,8 +82,12 @@ func bestMatch(configs []v1beta1.ImageConfig, ref string, eligible func(v1beta1.
 		c := &configs[i]
 		for _, image := range c.Spec.MatchImages {
 			m, ok := matchPrefix(ref, image.Prefix)
-			if ok && eligible(c.Spec) && (best == nil || cmp.Or(m.compare(found), cmp.Compare(c.Name, best.Name)) < 0) {
-				best, found = c, m
+			if !ok || !eligible(c.Spec) {
+				continue
+			}
+			if best == nil || cmp.Or(m.compare(found), cmp.Compare(c.Name, best.Name)) < 0 {
+				best = c
+				found = m
 			}
 		}
 	}

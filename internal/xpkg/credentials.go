@@ -63,7 +63,8 @@ func (c *Client) keychain(ctx context.Context, refs []corev1.LocalObjectReferenc
 			return nil, nil, fmt.Errorf("cannot get pull secret %q: %w", ref.Name, err)
 		}
 		keychain, err := kubernetes.NewFromPullSecrets(ctx, []corev1.Secret{secret})
-		if err != nil || secret.Type != corev1.SecretTypeDockerConfigJson && secret.Type != corev1.SecretTypeDockercfg {
+		isPullSecret := secret.Type == corev1.SecretTypeDockerConfigJson || secret.Type == corev1.SecretTypeDockercfg
+		if err != nil || !isPullSecret {
 			unusable = append(unusable, c.options.Namespace+"/"+ref.Name)
 			continue
 		}

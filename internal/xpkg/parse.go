@@ -63,7 +63,8 @@ func (o Object) Unstructured() (*unstructured.Unstructured, error) {
 	if err := json.Unmarshal(o.JSON, &u.Object); err != nil {
 		return nil, fmt.Errorf("cannot decode %s %q: %w", o.Kind, o.Name, err)
 	}
-	labels, annotations := u.GetLabels(), u.GetAnnotations()
+	labels := u.GetLabels()
+	annotations := u.GetAnnotations()
 	delete(u.Object, "status")
 	delete(u.Object, "metadata")
 	u.SetName(o.Name)
@@ -114,7 +115,8 @@ func parse(ctx context.Context, in io.Reader, out io.Writer) (*index, error) {
 
 func (x *index) add(data []byte) error {
 	start := x.Size
-	if x.Size += len(data); x.Size > maxPackageBytes {
+	x.Size += len(data)
+	if x.Size > maxPackageBytes {
 		return fmt.Errorf("the objects are larger than %d MiB in total", maxPackageBytes/mib)
 	}
 	var obj *metav1.PartialObjectMetadata

@@ -54,7 +54,8 @@ func matchPrefix(ref, prefix string) (prefixMatch, bool) {
 func cutNormalizedPrefix(ref, prefix string) (rest string, ok bool) {
 	host, path := splitHost(ref)
 	prefixHost, prefixPath := splitHost(prefix)
-	if host = normalizeHost(host); host != normalizeHost(prefixHost) {
+	host = normalizeHost(host)
+	if host != normalizeHost(prefixHost) {
 		// A prefix without a slash can end within the host.
 		return strings.CutPrefix(host+path, strings.ToLower(prefixHost)+prefixPath)
 	}
@@ -83,18 +84,21 @@ func splitHost(ref string) (host, path string) {
 func normalizeHost(hostPort string) string {
 	host, port, err := net.SplitHostPort(hostPort)
 	if err != nil {
-		host, port = strings.Trim(hostPort, "[]"), ""
+		host = strings.Trim(hostPort, "[]")
+		port = ""
 	}
 	host = strings.TrimSuffix(strings.ToLower(host), ".")
 	if address, err := netip.ParseAddr(host); err == nil {
-		if host = address.Unmap().String(); address.Unmap().Is6() {
+		host = address.Unmap().String()
+		if address.Unmap().Is6() {
 			host = "[" + host + "]"
 		}
 	}
 	if slices.Contains(dockerHubAliases, host) {
 		host = dockerHub
 	}
-	if port = strings.TrimLeft(port, "0"); port == "" || port == "443" {
+	port = strings.TrimLeft(port, "0")
+	if port == "" || port == "443" {
 		return host
 	}
 	return host + ":" + port

@@ -28,7 +28,8 @@ func ParseReference(s string) (Reference, error) {
 	var r Reference
 	r.Repository, r.Digest, _ = strings.Cut(s, "@")
 	if i := strings.LastIndex(r.Repository, ":"); i > strings.LastIndex(r.Repository, "/") {
-		r.Repository, r.Tag = r.Repository[:i], r.Repository[i+1:]
+		r.Tag = r.Repository[i+1:]
+		r.Repository = r.Repository[:i]
 	}
 	return r, nil
 }

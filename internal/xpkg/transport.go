@@ -4,7 +4,6 @@
 package xpkg
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -96,7 +95,10 @@ func (t *limitedTransport) RoundTrip(req *http.Request) (*http.Response, error) 
 			timer.Reset(t.timeout)
 			defer timer.Stop()
 			n, err := limited.Read(p)
-			return n, cmp.Or(context.Cause(ctx), err)
+			if cause := context.Cause(ctx); cause != nil {
+				return n, cause
+			}
+			return n, err
 		},
 		close: func() error {
 			defer cancel(nil)
@@ -150,7 +152,8 @@ type limitedReader struct {
 
 func (r *limitedReader) Read(p []byte) (int, error) {
 	n, err := r.Reader.Read(p)
-	if r.remaining -= int64(n); r.remaining < 0 {
+	r.remaining -= int64(n)
+	if r.remaining < 0 {
 		return 0, r.exceeded
 	}
 	return n, err

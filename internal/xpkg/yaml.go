@@ -79,7 +79,8 @@ func checkDecodedSize(document []byte) error {
 			node = node.Alias
 		}
 		expanded = append(expanded, node.Content...)
-		if size += len(node.Value); size > maxDocumentBytes || len(expanded) > maxDocumentNodes {
+		size += len(node.Value)
+		if size > maxDocumentBytes || len(expanded) > maxDocumentNodes {
 			return fmt.Errorf("%w when its aliases are expanded", errDocumentTooLarge)
 		}
 	}

@@ -47,7 +47,8 @@ func toBundle(layer v1.Descriptor, blob []byte, hash crypto.Hash) (b *bundle.Bun
 		return nil, nil, err
 	}
 	if isLegacy(material.TlogEntries[0]) {
-		legacy, material.TlogEntries = material.TlogEntries[0], nil
+		legacy = material.TlogEntries[0]
+		material.TlogEntries = nil
 	}
 	b, err = newBundle(layer, blob, hash, material)
 	return b, legacy, err

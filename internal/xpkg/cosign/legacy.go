@@ -26,7 +26,8 @@ import (
 // early versions of Cosign used for signatures, or intoto 0.0.1, which it used for attestations.
 func isLegacy(entry *rekorpb.TransparencyLogEntry) bool {
 	kind := entry.GetKindVersion()
-	return (kind.GetKind() == "rekord" || kind.GetKind() == "intoto") && kind.GetVersion() == "0.0.1"
+	legacyKind := kind.GetKind() == "rekord" || kind.GetKind() == "intoto"
+	return legacyKind && kind.GetVersion() == "0.0.1"
 }
 
 // legacyBody holds the fields of both legacy types. Their schemas are published at
@@ -65,7 +66,10 @@ func (p *policy) legacyVerifier(entry *rekorpb.TransparencyLogEntry, b *bundle.B
 func isPromised(entry *rekorpb.TransparencyLogEntry, logs map[string]*root.TransparencyLog, loggedAt time.Time) bool {
 	id := hex.EncodeToString(entry.GetLogId().GetKeyId())
 	log := logs[id]
-	if log == nil || loggedAt.Before(log.ValidityPeriodStart) || !log.ValidityPeriodEnd.IsZero() && loggedAt.After(log.ValidityPeriodEnd) {
+	if log == nil || loggedAt.Before(log.ValidityPeriodStart) {
+		return false
+	}
+	if !log.ValidityPeriodEnd.IsZero() && loggedAt.After(log.ValidityPeriodEnd) {
 		return false
 	}
 	// The log signs canonical JSON (RFC 8785). For these values, that is a map's default encoding.
@@ -83,9 +87,11 @@ func (p *policy) checkLegacyBody(encoded []byte, b *bundle.Bundle, blob []byte) 
 	if err := json.Unmarshal(encoded, &body); err != nil {
 		return err
 	}
-	hash, signer := body.Spec.Content.Hash, body.Spec.PublicKey
+	hash := body.Spec.Content.Hash
+	signer := body.Spec.PublicKey
 	if message := b.GetMessageSignature(); message != nil {
-		hash, signer = body.Spec.Data.Hash, body.Spec.Signature.PublicKey.Content
+		hash = body.Spec.Data.Hash
+		signer = body.Spec.Signature.PublicKey.Content
 		if !bytes.Equal(body.Spec.Signature.Content, message.GetSignature()) {
 			return errors.New("it records another signature")
 		}

@@ -78,7 +78,8 @@ func newPolicy(trusted root.TrustedMaterial, authority xpkg.Authority, digest st
 }
 
 func (p *policy) requireKey(ref *v1beta1.KeyRef, pem []byte) error {
-	if p.hash = hashes[strings.ToLower(ref.HashAlgorithm)]; p.hash == 0 {
+	p.hash = hashes[strings.ToLower(ref.HashAlgorithm)]
+	if p.hash == 0 {
 		return fmt.Errorf("hashAlgorithm %q is not implemented; use sha256, sha384 or sha512", ref.HashAlgorithm)
 	}
 	public, err := cryptoutils.UnmarshalPEMToPublicKey(pem)
@@ -93,7 +94,8 @@ func (p *policy) requireKey(ref *v1beta1.KeyRef, pem []byte) error {
 		return root.NewExpiringKey(key, time.Time{}, time.Time{}), nil
 	})
 	p.signer = []verify.PolicyOption{verify.WithKey()}
-	p.key, p.trusted = public, root.TrustedMaterialCollection{keys, p.trusted}
+	p.key = public
+	p.trusted = root.TrustedMaterialCollection{keys, p.trusted}
 	return nil
 }
 

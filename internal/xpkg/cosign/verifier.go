@@ -52,9 +52,11 @@ func (v *Verifier) Verify(ctx context.Context, repository *xpkg.Repository, dige
 	if err != nil {
 		return err
 	}
-	suffix, wanted := ".sig", "signature"
+	suffix := ".sig"
+	wanted := "signature"
 	if len(authority.Attestations) > 0 {
-		suffix, wanted = ".att", "attestation"
+		suffix = ".att"
+		wanted = "attestation"
 	}
 	s := search{repository: repository, policy: p}
 	// Cosign 2 stores signatures under a tag, and Cosign 3 as referrers.
@@ -95,13 +97,20 @@ func (s *search) inLayers(ctx context.Context, layers []v1.Descriptor) bool {
 // succeeded reports whether err is nil, and records it otherwise.
 func (s *search) succeeded(err error) bool {
 	switch {
-	case err == nil, errors.Is(err, xpkg.ErrNotFound):
+	case err == nil:
+		return true
+	case errors.Is(err, xpkg.ErrNotFound):
+		// A missing signature is neither an outage nor a rejection.
 	case errors.Is(err, xpkg.ErrUnavailable):
-		s.unavailable = cmp.Or(s.unavailable, err)
+		if s.unavailable == nil {
+			s.unavailable = err
+		}
 	default:
-		s.rejected = cmp.Or(s.rejected, fmt.Errorf("%.500s", err.Error()))
+		if s.rejected == nil {
+			s.rejected = fmt.Errorf("%.500s", err.Error())
+		}
 	}
-	return err == nil
+	return false
 }
 
 // newest returns the last maxCandidates entries. Cosign appends new signatures.

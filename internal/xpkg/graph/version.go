@@ -23,7 +23,8 @@ type Version struct {
 func SplitImage(image string) (source string, v Version) {
 	source, v.Digest, _ = strings.Cut(image, "@")
 	if i := strings.LastIndex(source, ":"); i > strings.LastIndex(source, "/") {
-		source, v.Tag = source[:i], source[i+1:]
+		v.Tag = source[i+1:]
+		source = source[:i]
 	}
 	return source, v
 }

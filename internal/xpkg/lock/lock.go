@@ -116,7 +116,10 @@ func (l *Lock) update(ctx context.Context, edit func(*pkgv1beta1.Lock) error) (*
 		return patch.Changes(ctx, l.client, before, lock)
 	})
 	// retry.OnError can return nil when the context is canceled.
-	if err = cmp.Or(err, ctx.Err()); err != nil {
+	if err == nil {
+		err = ctx.Err()
+	}
+	if err != nil {
 		return nil, fmt.Errorf("cannot update the Lock: %w", err)
 	}
 	return lock, nil
@@ -169,7 +172,8 @@ func (l *Lock) holder(ctx context.Context, lock *pkgv1beta1.Lock, source string)
 // deleting the incumbent in that state does not change the Lock.
 func (l *Lock) checkIncumbent(ctx context.Context, self pkgv1.Revision, source string) error {
 	kind := self.PackageKind()
-	revisions, packages := kind.NewRevisionList(), kind.NewPackageList()
+	revisions := kind.NewRevisionList()
+	packages := kind.NewPackageList()
 	if err := errors.Join(l.client.List(ctx, revisions), l.client.List(ctx, packages)); err != nil {
 		return err
 	}
