@@ -115,7 +115,10 @@ func (r *reconciler) finalizeClaims(ctx context.Context, xrs *kind) (done bool, 
 	}
 	for _, claims := range kinds {
 		claims.setFalse(commonv1.ReasonTerminatingCompositeResourceClaim, "")
-		if err := cmp.Or(checkTransfer(xrs, claims), checkTransfer(claims, xrs)); err != nil {
+		if err := checkTransfer(xrs, claims); err != nil {
+			return false, result, err
+		}
+		if err := checkTransfer(claims, xrs); err != nil {
 			return false, result, err
 		}
 		if claims.controlsCRD() {

@@ -151,8 +151,11 @@ func (r *reconciler) sync(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 		return result, errors.Join(err, releaseErr)
 	}
 	if xrd.Spec.ClaimNames == nil {
-		result, err := r.establish(ctx, xrs, r.guard(ctx, xrs))
-		return result, errors.Join(err, r.withdrawOffer(ctx, xrd), r.releaseOrphans(ctx, xrs))
+		refused := r.guard(ctx, xrs)
+		result, err := r.establish(ctx, xrs, refused)
+		withdrawErr := r.withdrawOffer(ctx, xrd)
+		releaseErr := r.releaseOrphans(ctx, xrs)
+		return result, errors.Join(err, withdrawErr, releaseErr)
 	}
 	claims, err := r.getKind(ctx, xcrd.ClaimKind(xrd))
 	if err != nil {
@@ -161,7 +164,8 @@ func (r *reconciler) sync(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 	refused := r.guard(ctx, xrs, claims)
 	result, err := r.establish(ctx, xrs, refused)
 	offerResult, offerErr := r.offer(ctx, claims, refused)
-	return cmp.Or(result, offerResult), errors.Join(err, offerErr, r.releaseOrphans(ctx, xrs))
+	releaseErr := r.releaseOrphans(ctx, xrs)
+	return cmp.Or(result, offerResult), errors.Join(err, offerErr, releaseErr)
 }
 
 // writeStatus patches the status if it changed. The optimistic lock prevents overwriting newer

@@ -7,7 +7,6 @@
 package cosign
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,7 +62,10 @@ func (v *Verifier) Verify(ctx context.Context, repository *xpkg.Repository, dige
 	if s.inTag(ctx, strings.Replace(digest, ":", "-", 1)+suffix) || s.inReferrers(ctx, digest) {
 		return nil
 	}
-	return cmp.Or(errors.Join(s.rejected, s.unavailable), fmt.Errorf("the image has no %s", wanted))
+	if err := errors.Join(s.rejected, s.unavailable); err != nil {
+		return err
+	}
+	return fmt.Errorf("the image has no %s", wanted)
 }
 
 // search looks for one valid signature, and records the first failure of each class.
