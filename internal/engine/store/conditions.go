@@ -31,9 +31,11 @@ func conditionFlagsOf(obj *unstructured.Unstructured) conditionFlags {
 		case commonv1.TypeSynced:
 			flags.synced = status == "True"
 		case commonv1.TypeReady:
-			flags.ready, flags.deleting = status == "True", condition["reason"] == commonv1.ReasonDeleting
+			flags.ready = status == "True"
+			flags.deleting = condition["reason"] == commonv1.ReasonDeleting
 		case commonv1.TypeHealthy:
-			flags.healthy, flags.unhealthy = status == "True", status == "False"
+			flags.healthy = status == "True"
+			flags.unhealthy = status == "False"
 		}
 	}
 	return flags

@@ -49,7 +49,8 @@ func (i *Informer) CatchUp(ctx context.Context, namespace, name string, match ma
 		return nil
 	}
 	for _, n := range i.informers {
-		if namespace != "" && !n.has(namespace) || n.isForbidden() {
+		inScope := namespace == "" || n.has(namespace)
+		if !inScope || n.isForbidden() {
 			continue
 		}
 		q := query{namespace: cmp.Or(namespace, n.namespace), name: name, match: match}
@@ -73,7 +74,8 @@ type query struct {
 
 // listMetadata lists the objects that both the query and the informer's policy select.
 func (i *Informer) listMetadata(ctx context.Context, q query) (*metav1.PartialObjectMetadataList, error) {
-	byLabel, byField := labels.Set{}, fields.Set{}
+	byLabel := labels.Set{}
+	byField := fields.Set{}
 	maps.Copy(byLabel, q.match)
 	maps.Copy(byLabel, i.policy.Selection.Labels)
 	// An API that cannot be watched may not support field selectors either.
@@ -95,9 +97,11 @@ func (i *Informer) hasPassed(n *namespaceInformer, live *metav1.PartialObjectMet
 
 // matches reports whether the cache and the list have the same versions of the query's objects.
 func (i *Informer) matches(q query, live *metav1.PartialObjectMetadataList) bool {
-	want, got := map[cache.ObjectName]string{}, map[cache.ObjectName]string{}
+	want := map[cache.ObjectName]string{}
+	got := map[cache.ObjectName]string{}
 	for _, item := range live.Items {
-		if (q.name == "" || item.Name == q.name) && labels.SelectorFromSet(q.match).Matches(labels.Set(item.Labels)) {
+		nameMatches := q.name == "" || item.Name == q.name
+		if nameMatches && labels.SelectorFromSet(q.match).Matches(labels.Set(item.Labels)) {
 			want[cache.MetaObjectToName(&item)] = item.ResourceVersion
 		}
 	}

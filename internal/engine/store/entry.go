@@ -73,12 +73,16 @@ func NewEntry(obj *unstructured.Unstructured) (*Entry, error) {
 		}
 		content["metadata"] = metadata
 	}
-	encoded, contentErr := entryCodec.encode(content)
-	summary, summaryErr := entryCodec.encode(summarize(obj))
-	if err := cmp.Or(contentErr, summaryErr); err != nil {
+	encoded, err := entryCodec.encode(content)
+	if err != nil {
 		return nil, fmt.Errorf("cannot encode %s %s: %w", obj.GetKind(), e.Key(), err)
 	}
-	e.encoded, e.summary = encoded, unique.Make(summary)
+	summary, err := entryCodec.encode(summarize(obj))
+	if err != nil {
+		return nil, fmt.Errorf("cannot encode %s %s: %w", obj.GetKind(), e.Key(), err)
+	}
+	e.encoded = encoded
+	e.summary = unique.Make(summary)
 	return e, nil
 }
 

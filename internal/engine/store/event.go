@@ -29,7 +29,8 @@ func (e *Event) Relabeled() bool {
 // modify them.
 func (e *Event) Objects() (old, current *unstructured.Unstructured) {
 	if e.decodedOld == nil && e.decodedCurrent == nil {
-		e.decodedOld, e.decodedCurrent = e.Old.Object(), e.Current.Object()
+		e.decodedOld = e.Old.Object()
+		e.decodedCurrent = e.Current.Object()
 	}
 	return e.decodedOld, e.decodedCurrent
 }

@@ -83,11 +83,15 @@ type fetchingDecoder struct {
 // Decode implements watch.Decoder.
 func (d *fetchingDecoder) Decode() (watch.EventType, runtime.Object, error) {
 	var event watch.Event
-	var open bool
 	if d.first != nil {
-		event, d.first = *d.first, nil
-	} else if event, open = <-d.source.ResultChan(); !open {
-		return "", nil, io.EOF
+		event = *d.first
+		d.first = nil
+	} else {
+		next, open := <-d.source.ResultChan()
+		if !open {
+			return "", nil, io.EOF
+		}
+		event = next
 	}
 	if event.Type != watch.Added && event.Type != watch.Modified {
 		return event.Type, event.Object, nil

@@ -61,8 +61,10 @@ func NewClients(cfg *rest.Config, httpClient *http.Client, maxDecodedBytes int64
 			return Clients{}, fmt.Errorf("cannot create the HTTP client: %w", err)
 		}
 	}
-	c, jsonConfig := Clients{Metrics: NewMetrics(nil), limits: limits{maxDecodedBytes}}, dynamic.ConfigFor(cfg)
-	jsonConfig.ContentType, jsonConfig.AcceptContentTypes = runtime.ContentTypeJSON, runtime.ContentTypeJSON
+	c := Clients{Metrics: NewMetrics(nil), limits: limits{maxDecodedBytes}}
+	jsonConfig := dynamic.ConfigFor(cfg)
+	jsonConfig.ContentType = runtime.ContentTypeJSON
+	jsonConfig.AcceptContentTypes = runtime.ContentTypeJSON
 	jsonConfig.NegotiatedSerializer = limitingSerializer{jsonConfig.NegotiatedSerializer, c.limits}
 	if c.REST, err = rest.UnversionedRESTClientForConfigAndClient(jsonConfig, httpClient); err != nil {
 		return Clients{}, fmt.Errorf("cannot create the REST client: %w", err)
@@ -347,7 +349,8 @@ func (i *Informer) UnsortedEntries(namespace string, match map[string]string) []
 		}
 		for _, o := range n.candidates(namespace, match) {
 			obj := o.(*Entry)
-			if (namespace == "" || obj.GetNamespace() == namespace) && obj.labels.Value().hasAll(match) {
+			inNamespace := namespace == "" || obj.GetNamespace() == namespace
+			if inNamespace && obj.labels.Value().hasAll(match) {
 				out = append(out, obj)
 			}
 		}

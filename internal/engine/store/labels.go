@@ -83,7 +83,9 @@ func (n *namespaceInformer) candidates(namespace string, match map[string]string
 			keys, _ = indexer.IndexKeys(indexOf(label), wanted)
 		}
 		if fewest < 0 || len(keys) < fewest {
-			best, value, fewest = label, wanted, len(keys)
+			best = label
+			value = wanted
+			fewest = len(keys)
 		}
 	}
 	switch {

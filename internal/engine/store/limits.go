@@ -94,10 +94,12 @@ func (l limits) apply(v rawValue, kind string) []byte {
 	}
 	note := map[string]any{}
 	if dropUndecodableEntries(fields) {
-		v, note[noteTrimmed] = rawObject(fields), true
+		v = rawObject(fields)
+		note[noteTrimmed] = true
 	}
 	if problem := l.problem(v); problem != "" {
-		fields, note[noteProblem] = placeholderOf(fields), problem
+		fields = placeholderOf(fields)
+		note[noteProblem] = problem
 	}
 	note[noteLarge] = v.decodedSize > largeBytes
 	fields[noteKey] = rawValue{data: marshal(note)}
@@ -132,7 +134,8 @@ func placeholderOf(object map[string]rawValue) map[string]rawValue {
 	references["crossplane"] = rawObject(pickSmall(spec["crossplane"].fields(), compositionFields...))
 
 	placeholder := pickSmall(object, "apiVersion", "kind")
-	placeholder["metadata"], placeholder["spec"] = rawObject(metadata), rawObject(references)
+	placeholder["metadata"] = rawObject(metadata)
+	placeholder["spec"] = rawObject(references)
 	placeholder["status"] = rawObject(pickSmall(object["status"].fields(), "conditions"))
 	return placeholder
 }

@@ -33,7 +33,8 @@ type lister struct {
 
 // list returns a list whose items are of type *Entry.
 func (l lister) list(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-	prefix, accept := "apis", runtime.ContentTypeJSON
+	prefix := "apis"
+	accept := runtime.ContentTypeJSON
 	if l.resource.Group == "" {
 		prefix = "api"
 	}
@@ -61,7 +62,9 @@ func (l lister) list(ctx context.Context, o metav1.ListOptions) (runtime.Object,
 // decodeList fails unless the response is a complete list, because objects that are missing from
 // the result count as deleted.
 func (l lister) decodeList(body io.Reader) (*internalversion.List, error) {
-	s, list, kind := newScanner(body), &internalversion.List{}, ""
+	s := newScanner(body)
+	list := &internalversion.List{}
+	kind := ""
 	err := s.eachField(func(name string) error {
 		switch name {
 		case "kind":
@@ -78,7 +81,8 @@ func (l lister) decodeList(body io.Reader) (*internalversion.List, error) {
 		_, err := s.value()
 		return err
 	})
-	if err == nil && (kind == "" || kind == "Status") {
+	isList := kind != "" && kind != "Status"
+	if err == nil && !isList {
 		return nil, fmt.Errorf("expected a list, got kind %q", kind)
 	}
 	return list, err

@@ -65,7 +65,10 @@ func (n *namespaceInformer) markForbidden() bool {
 // isForbidden reports whether the namespace is forbidden or has not synced since access was
 // granted. The common cluster-wide case returns early to avoid the lock in HasSynced.
 func (n *namespaceInformer) isForbidden() bool {
-	return n.namespace != "" && (n.forbidden.Load() || !n.shared.HasSynced())
+	if n.namespace == "" {
+		return false
+	}
+	return n.forbidden.Load() || !n.shared.HasSynced()
 }
 
 // await blocks until ready is closed or the namespace is forbidden. It returns false if ctx is

@@ -106,7 +106,9 @@ func (r Rule) covers(kind schema.GroupKind) bool {
 	if kind == secrets {
 		return r.Group == kind.Group && r.Kind == kind.Kind
 	}
-	return (r.Group == Any || r.Group == kind.Group) && (r.Kind == Any || r.Kind == kind.Kind)
+	groupMatches := r.Group == Any || r.Group == kind.Group
+	kindMatches := r.Kind == Any || r.Kind == kind.Kind
+	return groupMatches && kindMatches
 }
 
 // specificity ranks rules: an exact kind outranks an exact group.

@@ -192,7 +192,8 @@ func (p *probe) compare(ctx context.Context) (sets.Set[difference], error) {
 // invalidates the caches after the timeout.
 func (p *probe) awaitCurrent(ctx context.Context, timeout time.Duration) error {
 	stale, err := p.compare(ctx)
-	deadline, backoff := time.Now().Add(timeout), Backoff()
+	deadline := time.Now().Add(timeout)
+	backoff := Backoff()
 	for err == nil && stale.Len() > 0 {
 		if time.Now().After(deadline) {
 			p.monitor.invalidate(fmt.Errorf("%w: %d objects of kind %s are out of date", ErrInvalidated, stale.Len(), p.kind))

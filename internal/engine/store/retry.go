@@ -219,7 +219,12 @@ func (w *retryWatcher) run(ctx context.Context) {
 	case <-w.stopped:
 		return
 	}
-	if status, ok := watchErr.(apierrors.APIStatus); ok && w.retryClient.emptyWatches.Add(1)%maxEmptyWatches == 0 {
+	status, ok := watchErr.(apierrors.APIStatus)
+	if !ok {
+		return
+	}
+	emptyWatches := w.retryClient.emptyWatches.Add(1)
+	if emptyWatches%maxEmptyWatches == 0 {
 		result := status.Status()
 		w.send(watch.Event{Type: watch.Error, Object: &result})
 	}
@@ -230,7 +235,8 @@ func (w *retryWatcher) recordEnd(duration time.Duration, err error) {
 	if w.retryClient.ended != nil {
 		w.retryClient.ended()
 	}
-	if duration >= minWatchDuration && (err == nil || isStreamError(err)) {
+	serverFailed := err != nil && !isStreamError(err)
+	if duration >= minWatchDuration && !serverFailed {
 		w.retryClient.healthyWatches.Add(1)
 	}
 }

@@ -89,15 +89,17 @@ func (s scanner) value() (rawValue, error) {
 		if last == '{' && c != '}' {
 			v.decodedSize += mapBytes
 		}
-		switch last = c; c {
+		last = c
+		switch c {
 		case '{', '[':
 			depth++
-			v.depth, v.decodedSize = max(v.depth, depth), v.decodedSize+valueBytes
+			v.depth = max(v.depth, depth)
+			v.decodedSize += valueBytes
 		case '}', ']':
 			depth--
 		case ':':
 			v.decodedSize -= valueBytes // the previous string was a key
-		case ',':
+		case ',': // A separator takes no memory.
 		default:
 			v.decodedSize += valueBytes
 		}
@@ -149,7 +151,10 @@ func (s scanner) restOfLiteral(v *rawValue, isNumber bool) error {
 			return s.UnreadByte()
 		}
 		v.data = append(v.data, c)
-		v.mayOverflow = v.mayOverflow || isNumber && (c == 'e' || c == 'E' || length > maxSafeDigits)
+		mayBeHuge := c == 'e' || c == 'E' || length > maxSafeDigits
+		if isNumber && mayBeHuge {
+			v.mayOverflow = true
+		}
 	}
 }
 
@@ -197,10 +202,11 @@ func (s scanner) eachField(next func(name string) error) error {
 // fields consumes an object or null.
 func (s scanner) fields() (map[string]rawValue, error) {
 	fields := map[string]rawValue{}
-	return fields, s.eachField(func(name string) (err error) {
+	err := s.eachField(func(name string) (err error) {
 		fields[name], err = s.value()
 		return err
 	})
+	return fields, err
 }
 
 // fields returns the fields of an object, and none for any other value.

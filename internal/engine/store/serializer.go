@@ -29,8 +29,10 @@ type limitingSerializer struct {
 func (s limitingSerializer) SupportedMediaTypes() []runtime.SerializerInfo {
 	info, _ := runtime.SerializerInfoForMediaType(s.NegotiatedSerializer.SupportedMediaTypes(), runtime.ContentTypeJSON)
 	stream := *info.StreamSerializer
-	stream.Framer, stream.Serializer = limitingFramer{stream.Framer, s.limits}, eventSerializer{stream.Serializer}
-	info.Serializer, info.StreamSerializer = trimmingSerializer{objectSerializer{info.Serializer}}, &stream
+	stream.Framer = limitingFramer{stream.Framer, s.limits}
+	stream.Serializer = eventSerializer{stream.Serializer}
+	info.Serializer = trimmingSerializer{objectSerializer{info.Serializer}}
+	info.StreamSerializer = &stream
 	return []runtime.SerializerInfo{info}
 }
 
@@ -68,7 +70,8 @@ func (r *eventReader) Read(p []byte) (int, error) {
 		r.rest = fmt.Appendf(nil, "%s %s", event["type"].text(), r.limits.apply(event["object"], ""))
 	}
 	n := copy(p, r.rest)
-	if r.rest = r.rest[n:]; len(r.rest) > 0 {
+	r.rest = r.rest[n:]
+	if len(r.rest) > 0 {
 		return n, io.ErrShortBuffer
 	}
 	r.rest = nil
@@ -85,7 +88,8 @@ func (eventSerializer) Decode(frame []byte, _ *schema.GroupVersionKind, into run
 		return nil, nil, fmt.Errorf("cannot decode a watch event into a %T", into)
 	}
 	eventType, object, _ := bytes.Cut(frame, []byte(" "))
-	event.Type, event.Object.Raw = string(eventType), bytes.Clone(object) // The caller reuses the frame.
+	event.Type = string(eventType)
+	event.Object.Raw = bytes.Clone(object) // The caller reuses the frame.
 	return event, nil, nil
 }
 
@@ -97,7 +101,8 @@ type objectSerializer struct{ runtime.Serializer }
 func (s objectSerializer) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
 	obj, isObject := into.(*unstructured.Unstructured)
 	if into == nil {
-		obj, isObject = &unstructured.Unstructured{}, true
+		obj = &unstructured.Unstructured{}
+		isObject = true
 	}
 	if isObject && obj.UnmarshalJSON(data) == nil {
 		if kind := obj.GroupVersionKind(); kind.Version != "" && kind.Kind != "Status" {

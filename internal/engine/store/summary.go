@@ -28,8 +28,10 @@ func Summaries(xrs []*Entry) []*unstructured.Unstructured {
 			shared = entryCodec.decode(e.summary.Value())
 			decoded[e.summary] = shared
 		}
-		content, metadata := maps.Clone(shared), maps.Clone(shared["metadata"].(map[string]any))
-		metadata["namespace"], metadata["name"] = e.GetNamespace(), e.name
+		content := maps.Clone(shared)
+		metadata := maps.Clone(shared["metadata"].(map[string]any))
+		metadata["namespace"] = e.GetNamespace()
+		metadata["name"] = e.name
 		content["metadata"] = metadata
 		out = append(out, &unstructured.Unstructured{Object: content})
 	}
@@ -48,7 +50,8 @@ func summarize(obj *unstructured.Unstructured) map[string]any {
 	spec := pick(obj.Object["spec"], compositionFields...)
 	spec["crossplane"] = pick(field[any](obj.Object, "spec", "crossplane"), compositionFields...)
 	summary := pick(obj.Object, "apiVersion", "kind")
-	summary["metadata"], summary["spec"] = pick(obj.Object["metadata"], "deletionTimestamp"), spec
+	summary["metadata"] = pick(obj.Object["metadata"], "deletionTimestamp")
+	summary["spec"] = spec
 	var conditions []any
 	for _, c := range field[[]any](obj.Object, "status", "conditions") {
 		if condition, _ := c.(map[string]any); condition["type"] == commonv1.TypeSynced || condition["type"] == commonv1.TypeDeletionsHeld {
@@ -59,7 +62,8 @@ func summarize(obj *unstructured.Unstructured) map[string]any {
 	if policy := field[string](obj.Object, "status", "crossplane", "deletionPolicy"); policy != "" && obj.GetDeletionTimestamp() != nil {
 		status := pick(summary["status"], "conditions")
 		status["crossplane"] = map[string]any{"deletionPolicy": policy}
-		summary["metadata"], summary["status"] = pick(obj.Object["metadata"], "deletionTimestamp", "finalizers"), status
+		summary["metadata"] = pick(obj.Object["metadata"], "deletionTimestamp", "finalizers")
+		summary["status"] = status
 	}
 	return summary
 }

@@ -75,7 +75,8 @@ func (tr *transformer) transformObject(obj *unstructured.Unstructured) (*Entry, 
 	}
 	entry, err := NewEntry(obj)
 	if err == nil {
-		entry.large, entry.unreadable = large, unreadable != nil
+		entry.large = large
+		entry.unreadable = unreadable != nil
 	}
 	return entry, err
 }
@@ -99,7 +100,8 @@ func (tr *transformer) project(obj *unstructured.Unstructured) *unstructured.Uns
 		}
 	}
 	if len(stored) < len(obj.Object) {
-		stored[omittedVersionKey], stored[omittedSizeKey] = tr.versionOf(obj), rest
+		stored[omittedVersionKey] = tr.versionOf(obj)
+		stored[omittedSizeKey] = rest
 		unstructured.RemoveNestedField(stored, "metadata", "managedFields")
 	}
 	return &unstructured.Unstructured{Object: stored}
@@ -208,11 +210,15 @@ func isRelevantEntry(entry map[string]any, finalizers []string) bool {
 	isClaim := slices.Contains(finalizers, v1.FinalizerClaim)
 	isXR := isClaim || slices.Contains(finalizers, v1.FinalizerComposite)
 	manager, _ := entry["manager"].(string)
-	if manager == v1.ClaimFieldManager || manager == v1.ExternalNameFieldManager || isClaim && manager == gitops.ArgoManager {
+	isArgoOnClaim := isClaim && manager == gitops.ArgoManager
+	if manager == v1.ClaimFieldManager || manager == v1.ExternalNameFieldManager || isArgoOnClaim {
 		return true
 	}
 	if entry["operation"] != string(metav1.ManagedFieldsOperationApply) {
 		return manager == v1.ClientSideManager
 	}
-	return v1.IsOwner(manager) || isXR && !opsv1alpha1.IsFieldManager(manager)
+	if v1.IsOwner(manager) {
+		return true
+	}
+	return isXR && !opsv1alpha1.IsFieldManager(manager)
 }

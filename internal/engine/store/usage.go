@@ -60,7 +60,10 @@ func (i *Informer) Usage() Usage {
 
 // sizeOf returns the approximate JSON size of a value in bytes.
 func sizeOf(v any) int64 {
-	const quotes, number = 2, 5
+	const (
+		quotes = 2
+		number = 5
+	)
 	switch v := v.(type) {
 	case string:
 		return int64(len(v)) + quotes

@@ -58,12 +58,15 @@ func compile(p *v1alpha1.WatchPolicy) ([]store.Rule, error) {
 	}
 	selection := store.Selection{Namespaces: p.Spec.Namespaces}
 	if s := p.Spec.Selector; s != nil {
-		selection.Labels, selection.Fields = s.MatchLabels, s.MatchFields
+		selection.Labels = s.MatchLabels
+		selection.Fields = s.MatchFields
 	}
 	rules := make([]store.Rule, 0, len(p.Spec.Kinds))
 	for _, k := range p.Spec.Kinds {
 		policy := defaultPolicy(p, k)
-		policy.Selection, policy.Changes, policy.Retain = selection, changes, p.Spec.Retain
+		policy.Selection = selection
+		policy.Changes = changes
+		policy.Retain = p.Spec.Retain
 		policy.Mode = cmp.Or(store.Mode(p.Spec.Store), policy.Mode)
 		if p.Spec.MinInterval != nil {
 			policy.MinInterval = p.Spec.MinInterval.Duration
