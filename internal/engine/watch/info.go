@@ -54,7 +54,9 @@ func (m *Manager) Watch(gvk schema.GroupVersionKind) Info {
 		m.mu.Unlock()
 		return Info{GVK: gvk, State: Starting}
 	}
-	info, informer, live := w.infoLocked(), w.informer, w.live
+	info := w.infoLocked()
+	informer := w.informer
+	live := w.live
 	m.mu.Unlock()
 	if live {
 		info.setCacheStats(informer)
@@ -69,7 +71,8 @@ func (w *watch) infoLocked() Info {
 
 func (i *Info) setCacheStats(informer *store.Informer) {
 	if informer != nil {
-		i.Objects, i.Store = informer.Len(), informer.Policy().Mode
+		i.Objects = informer.Len()
+		i.Store = informer.Policy().Mode
 	}
 }
 

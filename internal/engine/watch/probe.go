@@ -34,7 +34,8 @@ func (m *Manager) Probe(ctx context.Context, ref dependency.Reference, checkAcce
 	defer cancel()
 	kind, err := store.Resolve(ctx, m.discovery, ref.GVK)
 	if apierrors.IsNotFound(err) {
-		if ref.GVK.Version, err = store.OtherVersion(ctx, m.discovery, ref.GVK); ref.GVK.Version == "" {
+		ref.GVK.Version, err = store.OtherVersion(ctx, m.discovery, ref.GVK)
+		if ref.GVK.Version == "" {
 			return "", apierror.Stable(err)
 		}
 		kind, err = store.Resolve(ctx, m.discovery, ref.GVK)

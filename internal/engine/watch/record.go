@@ -54,7 +54,8 @@ func (m *Manager) waitForSyncLocked(ctx context.Context, w *watch, x waiter) err
 	defer timeout.Stop()
 	w.waiting[x]++
 	defer func() {
-		if w.waiting[x]--; w.waiting[x] == 0 {
+		w.waiting[x]--
+		if w.waiting[x] == 0 {
 			delete(w.waiting, x)
 		}
 	}()

@@ -191,9 +191,12 @@ type failureTracker struct {
 
 // isFatal records a failure and reports whether the informer must be replaced.
 func (t *failureTracker) isFatal(err error, now time.Time) bool {
-	version, watches := t.informer.Version(), t.informer.Watches()
+	version := t.informer.Version()
+	watches := t.informer.Watches()
 	if t.since.IsZero() || version != t.version || watches != t.watches {
-		t.since, t.version, t.watches = now, version, watches
+		t.since = now
+		t.version = version
+		t.watches = watches
 	}
 	state, _ := classify(t.watch.gvk, t.informer.Kind().Resource.Resource, err)
 	if state != Failed || now.Sub(t.since) > t.tolerance {
@@ -237,14 +240,16 @@ func (m *Manager) fail(ctx context.Context, w *watch, resource string, err error
 		return
 	}
 	if w.live {
-		w.live, w.invalidatedAt = false, time.Now()
+		w.live = false
+		w.invalidatedAt = time.Now()
 	}
 	if state == Failed && w.state == Failed && !apierrors.IsUnauthorized(err) {
 		message = w.message // keep conditions stable during an outage
 	}
 	w.served = servedVersion(err)
 	changed := w.setLocked(state, message)
-	waiters, subscribers := w.waitersLocked(), *w.subscribers.Load()
+	waiters := w.waitersLocked()
+	subscribers := *w.subscribers.Load()
 	m.mu.Unlock()
 
 	if !changed || state == Starting {
@@ -262,9 +267,12 @@ func (m *Manager) activate(w *watch, informer *store.Informer, crd crdRevision) 
 		m.mu.Unlock()
 		return
 	}
-	waiters, subscribers := w.waitersLocked(), *w.subscribers.Load()
-	w.informer, w.live = informer, true
-	w.crd, w.syncedAt = crd, time.Now()
+	waiters := w.waitersLocked()
+	subscribers := *w.subscribers.Load()
+	w.informer = informer
+	w.live = true
+	w.crd = crd
+	w.syncedAt = time.Now()
 	m.notifyReferencedLocked()
 	if informer.Kind().Watchable {
 		w.setLocked(Active, "")

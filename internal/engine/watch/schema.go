@@ -75,7 +75,8 @@ func (m *Manager) isObsolete(ctx context.Context, w *watch, informer *store.Info
 	if apierrors.IsNotFound(err) && w.crd == (crdRevision{}) {
 		return true // Only discovery can show that a kind without a CRD is gone.
 	}
-	return err == nil && kind != informer.Kind() || m.policy(w.gvk) != informer.Policy()
+	kindChanged := err == nil && kind != informer.Kind()
+	return kindChanged || m.policy(w.gvk) != informer.Policy()
 }
 
 // notifyCRDEvent makes the watch's goroutine check the CRD's revision.
@@ -106,8 +107,12 @@ func (m *Manager) ValidateCache(ctx context.Context, gvk schema.GroupVersionKind
 		m.mu.Unlock()
 		return apierror.ErrStaleCache // only a stopped controller has references without a watch
 	}
-	informer, crd, syncedAt := w.informer, w.crd, w.syncedAt
-	needsRequest := w.live && crd != crdRevision{} && (deleting || w.hasUncheckedCRDEvent())
+	informer := w.informer
+	crd := w.crd
+	syncedAt := w.syncedAt
+	hasCRD := crd != crdRevision{}
+	mayHaveChanged := deleting || w.hasUncheckedCRDEvent()
+	needsRequest := w.live && hasCRD && mayHaveChanged
 	m.mu.Unlock()
 
 	if needsRequest {

@@ -36,7 +36,10 @@ func (m *Manager) unneededLocked() []*watch {
 // remain. m.mu must be held.
 func (m *Manager) isNeededLocked(w *watch) bool {
 	needed := w.filterLocked(func(s Subscriber) bool {
-		return m.isSubscribedLocked(s) && (s.Kind() == w.gvk || s.References(w.gvk))
+		if !m.isSubscribedLocked(s) {
+			return false
+		}
+		return s.Kind() == w.gvk || s.References(w.gvk)
 	})
 	if w.referenced && !slices.ContainsFunc(*w.subscribers.Load(), func(s Subscriber) bool { return s.References(w.gvk) }) {
 		w.referenced = false

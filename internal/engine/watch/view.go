@@ -102,7 +102,8 @@ func (v *View) Scope(ctx context.Context, gvk schema.GroupVersionKind) (namespac
 	if found, ok := v.scopes.Load(gvk); ok {
 		return found.(bool), true
 	}
-	if namespaced, known = v.manager.Scope(ctx, gvk); known {
+	namespaced, known = v.manager.Scope(ctx, gvk)
+	if known {
 		v.scopes.Store(gvk, namespaced)
 	}
 	return namespaced, known

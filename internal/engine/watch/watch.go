@@ -116,13 +116,15 @@ func (w *watch) setLocked(s State, message string) bool {
 	}
 	if w.state != s {
 		log := w.log
-		if s == Stopping || w.state == Starting && s == Active {
+		startedNormally := w.state == Starting && s == Active
+		if s == Stopping || startedNormally {
 			log = log.V(1) // neither a failure nor a recovery
 		}
 		log.Info("Watch changed state", "from", w.state, "to", s, "message", message)
 		w.metrics.transitions.WithLabelValues(string(s)).Inc()
 	}
-	w.state, w.message = s, message
+	w.state = s
+	w.message = message
 	close(w.changed)
 	w.changed = make(chan struct{})
 	return true
@@ -148,7 +150,10 @@ func (w *watch) waitersLocked() map[Subscriber]sets.Set[types.NamespacedName] {
 // matchesCRDLocked reports whether a CRD may define the watch's kind. The plural is unknown unless
 // the watch is live, so any CRD in the group then matches. Manager.mu must be held.
 func (w *watch) matchesCRDLocked(crd schema.GroupResource) bool {
-	return crd.Group == w.gvk.Group && (!w.live || w.informer.Kind().Resource.Resource == crd.Resource)
+	if crd.Group != w.gvk.Group {
+		return false
+	}
+	return !w.live || w.informer.Kind().Resource.Resource == crd.Resource
 }
 
 // requestRecheck signals w.recheck without blocking.
