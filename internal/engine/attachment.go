@@ -5,9 +5,9 @@ package engine
 
 import "k8s.io/apimachinery/pkg/types"
 
-// An Attachment is the state that a reconciler keeps for one object between reconciles. It is part
-// of the engine's entry for the object's UID. Reconciles of one object never overlap, so it needs no
-// lock.
+// An Attachment is the state that a reconciler keeps for one object between reconciles. The engine
+// keeps it for as long as the object has the same UID. Reconciles of one object never overlap, so it
+// needs no lock.
 type Attachment interface {
 	// Release frees the object's data in stores outside the Attachment. The engine calls it once,
 	// when the object was deleted or recreated, or when its controller is removed. It does not
@@ -26,14 +26,15 @@ func (r *Reconcile) Attach(create func() Attachment) Attachment {
 	state := c.states[r.key]
 	c.mu.Unlock()
 	if !state.attached {
-		state.attachment, state.attached = create(), true
+		state.attachment = create()
+		state.attached = true
 	}
 	return state.attachment
 }
 
-// replaceEntry drops the object's entry, if it has one, and all state that belongs to it. next is the
-// new entry, or nil if the object was deleted. Only the object's reconcile may call it.
-func (c *Controller) replaceEntry(name types.NamespacedName, next *objectState) {
+// replaceState drops the object's state, dependencies and Attachment, if it has any. next is the new
+// state, or nil if the object was deleted. Only the object's reconcile may call it.
+func (c *Controller) replaceState(name types.NamespacedName, next *objectState) {
 	c.mu.Lock()
 	state, ok := c.states[name]
 	if ok {

@@ -17,8 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A Cause is the event that triggered a reconcile. Of several coalesced events, it is the XR's
-// creation, or else the first on an object that the XR does not own or, if there is none, the first.
+// A Cause is the event that triggered a reconcile. If several events share a reconcile, mergeCauses
+// selects one.
 type Cause struct {
 	// Kind and Object identify the changed object, which may be the XR itself.
 	Kind   schema.GroupVersionKind
@@ -94,7 +94,8 @@ func (c *Cause) isChargeable() bool { return c != nil && !c.exempt }
 
 // isOwnedBy reports whether the event is on the XR or on an object that it controls, and is not exempt.
 func (c *Cause) isOwnedBy(xr types.NamespacedName) bool {
-	return !c.exempt && c.owner.Name == xr.Name && (xr.Namespace == "" || c.owner.Namespace == xr.Namespace)
+	inScope := xr.Namespace == "" || c.owner.Namespace == xr.Namespace
+	return !c.exempt && c.owner.Name == xr.Name && inScope
 }
 
 func (c *Cause) changeFor(xr types.NamespacedName) Change {
@@ -160,7 +161,8 @@ func (c *Controller) startCause(xr types.NamespacedName) (cause *Cause, waited t
 	defer c.mu.Unlock()
 	cause = c.causes.take(xr)
 	if state, ok := c.states[xr]; ok {
-		state.running, waited = cause, state.pending.waited
+		state.runningCause = cause
+		waited = state.pending.waited
 	}
 	return cause, waited
 }
@@ -169,7 +171,10 @@ func (c *Controller) finishCause(xr types.NamespacedName, aborted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if state, ok := c.states[xr]; ok {
-		state.running, state.finished = nil, state.finished || !aborted
+		state.runningCause = nil
+		if !aborted {
+			state.finished = true
+		}
 	}
 }
 
@@ -181,7 +186,7 @@ func (c *Controller) unfinishedCauses(xr types.NamespacedName) (queued, running 
 	if !ok {
 		return nil, nil
 	}
-	return c.causes.peek(xr), state.running
+	return c.causes.peek(xr), state.runningCause
 }
 
 func (c *Controller) recordTriggered(xr types.NamespacedName, cause *Cause, now time.Time) {
@@ -228,14 +233,17 @@ func (c *causes) add(cause *Cause, xrs ...types.NamespacedName) {
 	c.peak = max(c.peak, len(c.byXR))
 }
 
-// mergeCauses selects the cause to report for two coalesced events. The result has the earlier
-// timestamp.
+// mergeCauses selects the cause to report for two coalesced events. It prefers the XR's creation,
+// then an event on an object that the XR does not own, and then the earlier event. The result has
+// the earlier timestamp.
 func mergeCauses(xr types.NamespacedName, earlier, later *Cause) *Cause {
-	switch {
-	case earlier == nil:
+	if earlier == nil {
 		return later
-	case later.Created && later.exempt: // Other handlers can find a new XR in the store before its event arrives.
-	case !earlier.isOwnedBy(xr) || later.isOwnedBy(xr):
+	}
+	// The creation can be the later event, because other handlers can find a new XR in the store.
+	createsXR := later.Created && later.exempt
+	isFirstUnowned := earlier.isOwnedBy(xr) && !later.isOwnedBy(xr)
+	if !createsXR && !isFirstUnowned {
 		return earlier
 	}
 	out := *later
@@ -256,7 +264,8 @@ func (c *causes) take(xr types.NamespacedName) *Cause {
 	delete(c.byXR, xr)
 	if len(c.byXR) == 0 && c.peak > causesShrinkThreshold {
 		// Go maps do not shrink.
-		c.byXR, c.peak = nil, 0
+		c.byXR = nil
+		c.peak = 0
 	}
 	return cause
 }

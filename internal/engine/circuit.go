@@ -40,7 +40,8 @@ func (r *Reconcile) Circuit() Circuit {
 // breaker or by a WatchPolicy's minimum interval.
 func (r *Reconcile) ThrottleDelay() time.Duration {
 	c := r.controller
-	now, policies := c.engine.clock.Now(), c.engine.watches.Policies()
+	now := c.engine.clock.Now()
+	policies := c.engine.watches.Policies()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	state, ok := c.states[r.key]
@@ -105,8 +106,8 @@ func (c *Controller) chargeLocked(state *objectState, cause *Cause, writes []dep
 	}
 }
 
-// startLocked notifies the circuit breaker that a reconcile is starting.
-func (c *Controller) startLocked(state *objectState, now time.Time) {
+// startBreakerLocked notifies the circuit breaker that a reconcile is starting.
+func (c *Controller) startBreakerLocked(state *objectState, now time.Time) {
 	if state.breaker != nil && state.breaker.Start(now) {
 		c.metrics.circuitCloses.Inc()
 		c.countOpenLocked(-1)
@@ -128,8 +129,8 @@ func (c *Controller) countEventLocked(state *objectState, cause *Cause, now time
 
 // countOpenLocked adjusts the number of open circuits.
 func (c *Controller) countOpenLocked(delta int) {
-	c.open += delta
-	c.metrics.circuitsOpen.Set(float64(c.open))
+	c.openCircuits += delta
+	c.metrics.circuitsOpen.Set(float64(c.openCircuits))
 }
 
 func (state *objectState) isOpen() bool {

@@ -48,16 +48,25 @@ type BurstOptions struct {
 }
 
 func (o BurstOptions) delayOf(change Change) time.Duration {
-	return [...]time.Duration{Urgent: 0, Ordinary: min(BurstWindow, o.MaxDelay), Progress: o.MaxDelay}[change]
+	switch change {
+	case Ordinary:
+		return min(BurstWindow, o.MaxDelay)
+	case Progress:
+		return o.MaxDelay
+	default:
+		return 0
+	}
 }
 
 // classifyComposed classifies an event for the XR that controls the object. An update of a partial
 // object is Ordinary, because the omitted fields may have changed in any way.
 func (c *Controller) classifyComposed(event *store.Event) Change {
-	switch latest := event.Latest(); {
-	case latest.Relations().ParentKind != c.kind.GroupKind():
+	latest := event.Latest()
+	if latest.Relations().ParentKind != c.kind.GroupKind() {
 		return Urgent
-	case c.bursts.Classify == nil, event.Old != nil && event.Current != nil && latest.Partial():
+	}
+	isPartialUpdate := event.Old != nil && event.Current != nil && latest.Partial()
+	if c.bursts.Classify == nil || isPartialUpdate {
 		return Ordinary
 	}
 	return c.bursts.Classify(event.Objects())
@@ -80,7 +89,8 @@ const maxPendingEdits = 16
 
 func (p *pendingChanges) add(now time.Time, delay time.Duration, editVersion string) {
 	if due := now.Add(delay); p.due.IsZero() || due.Before(p.due) {
-		p.first, p.due = cmp.Or(p.first, now), due
+		p.first = cmp.Or(p.first, now)
+		p.due = due
 	}
 	if editVersion != "" && len(p.edited) < maxPendingEdits {
 		p.edited = append(p.edited, editVersion)

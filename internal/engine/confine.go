@@ -41,7 +41,8 @@ func (e *Engine) confine(xr types.NamespacedName, r dependency.Requirement) (rea
 	if r.Reference.Namespace != "" || e.mayRequire(xr, r) {
 		return r, ""
 	}
-	r.Step, r.Reference.Namespace = "", xr.Namespace
+	r.Step = ""
+	r.Reference.Namespace = xr.Namespace
 	return r, xr.Namespace
 }
 

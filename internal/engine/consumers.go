@@ -26,7 +26,8 @@ type Node struct {
 // Node returns an XR or claim, or false if it is not cached or another shard reconciles it.
 func (e *Engine) Node(kind schema.GroupKind, key types.NamespacedName) (Node, bool) {
 	for _, c := range e.allControllers() {
-		if c.kind.GroupKind() != kind || c.id.Role != RoleComposite && c.id.Role != RoleClaim {
+		isXROrClaim := c.id.Role == RoleComposite || c.id.Role == RoleClaim
+		if c.kind.GroupKind() != kind || !isXROrClaim {
 			continue
 		}
 		if informer, _ := c.lastInformer(); informer != nil {
@@ -37,14 +38,21 @@ func (e *Engine) Node(kind schema.GroupKind, key types.NamespacedName) (Node, bo
 	return Node{}, false
 }
 
-// parent checks what the object claims, because a tenant can write any owner reference.
+// parent returns the XR that controls the object, or the claim that is bound to it. It verifies the
+// reference against the parent, because a tenant can write any owner reference.
 func (n Node) parent() (Node, bool) {
-	relations, e := n.Relations(), n.Controller.engine
+	relations := n.Relations()
+	e := n.Controller.engine
 	parent, ok := e.Node(relations.ParentKind, relations.Parent)
 	if !ok {
 		parent, ok = e.Node(relations.ParentKind, types.NamespacedName{Name: relations.Parent.Name})
 	}
-	return parent, ok && (parent.GetUID() == relations.ControllerUID || n.GetNamespace() == "" && parent.Relations().Composite == n.GetName())
+	if !ok {
+		return parent, false
+	}
+	isController := parent.GetUID() == relations.ControllerUID
+	isBoundClaim := n.GetNamespace() == "" && parent.Relations().Composite == n.GetName()
+	return parent, isController || isBoundClaim
 }
 
 // Consumers returns the other XRs that compose or require the object, directly or through further XRs and
@@ -71,7 +79,8 @@ func (c *Controller) Consumers(key types.NamespacedName) []Node {
 			}
 		}
 	}
-	return slices.DeleteFunc(nodes[min(1, len(nodes)):], func(n Node) bool { return n.Controller.id.Role != RoleComposite })
+	others := nodes[min(1, len(nodes)):] // The first node is the object itself.
+	return slices.DeleteFunc(others, func(n Node) bool { return n.Controller.id.Role != RoleComposite })
 }
 
 // IsIdle reports whether the entry has the result of the XR's last reconcile, and no event awaits another.

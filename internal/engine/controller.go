@@ -57,7 +57,16 @@ type ControllerOptions struct {
 // a deletion, current is. It is called concurrently, and must not block or modify its arguments.
 type ChangeHandler func(dependents []types.NamespacedName, policy *store.Policy, old, current *unstructured.Unstructured)
 
-// Controller reconciles one XR kind. It is safe for concurrent use.
+// A Controller reconciles the objects of one kind. This package calls them XRs, although claims and
+// some other kinds have a Controller too. It is safe for concurrent use.
+//
+// A change takes this path:
+//
+//  1. A watch calls onXR for an event on an XR, and onDependency for an event on any object that
+//     XRs may compose or require. These find the affected XRs.
+//  2. trigger records the event as their Cause, and enqueues them with a priority and a delay.
+//  3. A worker takes an XR from the queue, and calls the reconciler through wrap.
+//  4. The reconciler records the XR's dependencies through a Reconcile, for step 1.
 type Controller struct {
 	id      ID
 	hash    func(*unstructured.Unstructured) uint64
@@ -69,40 +78,43 @@ type Controller struct {
 	engine  *Engine
 	log     logr.Logger
 
-	onChange  ChangeHandler // may be nil
-	onObjects func()        // may be nil
+	// These callbacks come from ControllerOptions, and may be nil.
+	onDependencyChange ChangeHandler
+	onObjectsChange    func()
+	heldDeletions      func() int
 
 	cancel context.CancelFunc
 	done   chan struct{}
-	// inFlight counts the running reconciles. Drain acquires all of it.
+	// Each running reconcile holds one unit of inFlight. Drain acquires all units, which waits for
+	// those reconciles and keeps new ones from starting.
 	inFlight *semaphore.Weighted
 	// stopping is true once a stop has been requested. Guarded by Engine.mu.
 	stopping bool
 	// queue may be used once queueReady is closed.
 	queue      *fairQueue
 	queueReady chan struct{}
-	// synced is the latest XR informer, or nil. The queue reads it without locking the watches.
-	synced atomic.Pointer[store.Informer]
+	// syncedInformer is the XR informer that synced last, or nil. Unlike lastInformer, it takes no
+	// lock, so the queue can use it.
+	syncedInformer atomic.Pointer[store.Informer]
 
 	metrics   controllerMetrics
-	causes    causes
-	forbidden forbiddenSet
-	large     largeReconciles
-	held      func() int // may be nil
+	causes    causes          // why each queued XR was enqueued
+	forbidden forbiddenSet    // XRs to retry when permissions change
+	large     largeReconciles // limits concurrent reconciles of large XRs
 
-	mu     sync.Mutex
-	states map[types.NamespacedName]*objectState // guarded by mu
-	// tracked and open count the states that are tracked or have an open circuit. Guarded by mu.
-	tracked, open int
+	mu           sync.Mutex // guards the fields below
+	states       map[types.NamespacedName]*objectState
+	trackedCount int // number of states that are tracked
+	openCircuits int // number of states whose circuit breaker is open
 }
 
-// objectState is the state of an XR that persists between reconciles.
+// objectState is the state of an XR that persists between reconciles. Controller.mu guards it.
 type objectState struct {
 	uid types.UID
 	// began is when the latest reconcile started, before it read from any informer.
 	began time.Time
-	// running is the cause of the reconcile in progress, or nil.
-	running *Cause
+	// runningCause is the cause of the reconcile in progress, or nil.
+	runningCause *Cause
 	// hash is the hash of the XR that the last reconcile read. hashValid is false while Begin reads
 	// the XR, so that a concurrent event is not filtered against an outdated hash.
 	hash      uint64
@@ -111,20 +123,25 @@ type objectState struct {
 	writtenVersion string
 	// staleSince is when a reconcile first found the cache older than writtenVersion, or zero.
 	staleSince time.Time
-	tracked    bool
-	// retired is true if the latest reconcile read a deleting XR that no longer runs its pipeline.
-	retired bool
-	// bulk is true if the latest reconcile started at low priority, and inProgress until it returns.
-	bulk, inProgress bool
+	// tracked is true once the XR's dependencies are known; see MarkTracked.
+	tracked bool
+	// skipsPipeline is true if the XR is being deleted and no longer runs its pipeline.
+	skipsPipeline bool
+	// bulk is true if the latest reconcile started at low priority.
+	bulk bool
+	// inProgress is true from recordPriority until the reconcile returns.
+	inProgress bool
 	// finished is true once a reconcile has ended without being aborted.
 	finished bool
-	// lastTriggeredByKind is when the last reconcile for each kind with a minimum interval started. May be nil.
+	// lastTriggeredByKind is when an event of each kind last started a reconcile. It has only the
+	// kinds whose WatchPolicy sets a minimum interval, and may be nil.
 	lastTriggeredByKind map[schema.GroupVersionKind]time.Time
 	// breaker is nil until the XR is charged for the first time.
 	breaker *breaker.Breaker
 	// dependencies is the number of references after the last successful reconcile.
 	dependencies int
-	pending      pendingChanges
+	// pending describes the events since the last reconcile started.
+	pending pendingChanges
 	// related is the Outcome.Related of the last reconcile.
 	related []dependency.Reference
 
@@ -137,21 +154,21 @@ type objectState struct {
 // newController returns a controller without a tracker or metrics. Engine.launch sets both.
 func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 	c := &Controller{
-		id:         id,
-		hash:       o.Hash,
-		onChange:   o.OnDependencyChange,
-		onObjects:  o.OnObjectsChange,
-		held:       o.HeldDeletions,
-		kind:       o.Kind,
-		serial:     o.Serial,
-		workers:    max(1, o.MaxConcurrentReconciles),
-		bursts:     o.Bursts,
-		engine:     e,
-		log:        e.log.WithValues("controller", id.String()),
-		done:       make(chan struct{}),
-		inFlight:   newInFlight(),
-		queueReady: make(chan struct{}),
-		states:     map[types.NamespacedName]*objectState{},
+		id:                 id,
+		hash:               o.Hash,
+		onDependencyChange: o.OnDependencyChange,
+		onObjectsChange:    o.OnObjectsChange,
+		heldDeletions:      o.HeldDeletions,
+		kind:               o.Kind,
+		serial:             o.Serial,
+		workers:            max(1, o.MaxConcurrentReconciles),
+		bursts:             o.Bursts,
+		engine:             e,
+		log:                e.log.WithValues("controller", id.String()),
+		done:               make(chan struct{}),
+		inFlight:           newInFlight(),
+		queueReady:         make(chan struct{}),
+		states:             map[types.NamespacedName]*objectState{},
 	}
 	if o.Serial {
 		c.workers = 1
@@ -178,12 +195,13 @@ func (c *Controller) build(o ControllerOptions) (func(context.Context) error, er
 	if err != nil {
 		return nil, err
 	}
-	capture := source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+	// controller-runtime creates the queue when it starts, and passes it only to sources.
+	captureQueue := source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		c.queue = q.(*fairQueue)
 		close(c.queueReady)
 		return nil
 	})
-	if err := inner.Watch(capture); err != nil {
+	if err := inner.Watch(captureQueue); err != nil {
 		return nil, err
 	}
 	return inner.Start, nil
@@ -193,21 +211,30 @@ func (c *Controller) build(o ControllerOptions) (func(context.Context) error, er
 func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		if !c.inFlight.TryAcquire(1) {
-			return reconcile.Result{}, nil // The next controller reconciles every object.
+			// The controller is draining. Its successor reconciles every object when it starts.
+			return reconcile.Result{}, nil
 		}
 		defer c.inFlight.Release(1)
-		done, ok := c.admit(req)
-		if !ok {
+
+		releaseLarge, admitted := c.limitLarge(req)
+		if !admitted {
 			return reconcile.Result{RequeueAfter: wait.Jitter(largeRetryDelay, 3), Priority: ptr.To(PriorityLow)}, nil
 		}
-		defer done()
-		defer c.forbidden.begin(req.NamespacedName)()
+		defer releaseLarge()
+
+		// Finish needs to know whether permissions changed during the reconcile.
+		unregister := c.forbidden.begin(req.NamespacedName)
+		defer unregister()
+
+		// A user's edit that arrives during a reconcile of low priority is promoted when it ends.
 		c.recordPriority(req)
 		defer c.promoteUserEdit(req.NamespacedName)
+
 		result, err := r.Reconcile(ctx, req)
 		if err == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			// The reconciler may have taken the timeout for a shutdown, and requested no retry.
-			result, err = reconcile.Result{}, context.Cause(ctx)
+			result = reconcile.Result{}
+			err = context.Cause(ctx)
 		}
 		switch {
 		case err != nil:
@@ -240,7 +267,7 @@ func (c *Controller) Enqueue(xrs ...types.NamespacedName) {
 // enqueueAll enqueues every XR at low priority. This includes XRs that have state but no longer
 // exist: they may have been deleted while the watch was down, and only a reconcile cleans them up.
 func (c *Controller) enqueueAll(informer *store.Informer) {
-	c.synced.Store(informer)
+	c.syncedInformer.Store(informer)
 	c.objectsChanged()
 	present := map[types.NamespacedName]types.UID{}
 	for _, obj := range informer.Entries("", nil) {
@@ -270,8 +297,7 @@ func (c *Controller) untrackDeleted(present map[types.NamespacedName]types.UID) 
 }
 
 // statesForRestart returns the state that survives a controller restart: each XR's UID, its last
-// written resource version and the Attachment to release if the XR is not
-// reconciled again.
+// written resource version, and its Attachment, which must still be released if the XR is deleted.
 func (c *Controller) statesForRestart() map[types.NamespacedName]*objectState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -294,9 +320,9 @@ func (c *Controller) onXR(old, current *unstructured.Unstructured) bool {
 	hash := c.hash(current)
 	c.mu.Lock()
 	state, ok := c.states[nameOf(current)]
-	same := ok && state.hashValid && state.uid == current.GetUID() && state.hash == hash
+	alreadyReconciled := ok && state.hashValid && state.uid == current.GetUID() && state.hash == hash
 	c.mu.Unlock()
-	if same {
+	if alreadyReconciled {
 		return false
 	}
 	c.trigger(c.causeOnXR(old, current), nameOf(current))
@@ -306,29 +332,30 @@ func (c *Controller) onXR(old, current *unstructured.Unstructured) bool {
 // onDependency enqueues the XRs whose references match the old or the current object, and reports
 // whether there were any. Dependents are looked up first, because that needs no decoded object.
 func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Policy, event *store.Event) bool {
-	found := c.tracker.Dependants(nil, gvk, event.Latest())
+	dependents := c.tracker.Dependants(nil, gvk, event.Latest())
 	if event.Relabeled() {
-		// The queue removes duplicates.
-		found = c.tracker.Dependants(found, gvk, event.Old)
+		// Add the XRs whose selectors matched the old labels. The queue removes duplicates.
+		dependents = c.tracker.Dependants(dependents, gvk, event.Old)
 	}
-	if len(found) == 0 {
+	if len(dependents) == 0 {
 		return false
 	}
 	old, current := event.Objects()
-	if old != nil && current != nil && !policy.Differ(old, current) {
+	isUpdate := old != nil && current != nil
+	if isUpdate && !policy.Differ(old, current) {
 		return false
 	}
-	if c.onChange != nil {
-		c.onChange(found, policy, old, current)
+	if c.onDependencyChange != nil {
+		c.onDependencyChange(dependents, policy, old, current)
 	}
 	cause := c.causeOf(gvk, old, current)
 	cause.minInterval = policy.MinInterval
 	cause.forOwner = c.classifyComposed(event)
-	c.trigger(cause, found...)
+	c.trigger(cause, dependents...)
 	return true
 }
 
-// Informer returns the XR informer, or nil if it is not live.
+// Informer returns the XR informer, or nil if it does not currently receive updates.
 func (c *Controller) Informer() *store.Informer {
 	informer, isLive := c.lastInformer()
 	if !isLive {
@@ -339,10 +366,13 @@ func (c *Controller) Informer() *store.Informer {
 
 // lastInformer returns the most recently synced XR informer, or nil if none has synced.
 func (c *Controller) lastInformer() (informer *store.Informer, isLive bool) {
-	if s := c.engine.watches.Snapshot(c.kind); s.Informer != nil && s.Informer.Policy() == store.XRPolicy() {
-		return s.Informer, s.Live
+	snapshot := c.engine.watches.Snapshot(c.kind)
+	// An informer with another policy was started for XRs that depend on this kind, and may omit
+	// objects or fields.
+	if snapshot.Informer == nil || snapshot.Informer.Policy() != store.XRPolicy() {
+		return nil, false
 	}
-	return nil, false
+	return snapshot.Informer, snapshot.Live
 }
 
 // XRs returns the entries of all cached XRs, sorted by namespace and name.
@@ -365,13 +395,13 @@ func (c *Controller) markUntracked(name types.NamespacedName) {
 func (c *Controller) markUntrackedLocked(state *objectState) {
 	if state.tracked {
 		state.tracked = false
-		c.tracked--
+		c.trackedCount--
 	}
 }
 
 func (c *Controller) objectsChanged() {
-	if c.onObjects != nil {
-		c.onObjects()
+	if c.onObjectsChange != nil {
+		c.onObjectsChange()
 	}
 }
 
@@ -381,7 +411,10 @@ func (c *Controller) HasReconciled(xr *store.Entry) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	state, ok := c.states[xr.Key()]
-	return ok && state.uid == xr.GetUID() && state.finished && !older(xr.GetResourceVersion(), state.writtenVersion)
+	if !ok || state.uid != xr.GetUID() {
+		return false
+	}
+	return state.finished && !older(xr.GetResourceVersion(), state.writtenVersion)
 }
 
 // Counts returns the number of cached XRs and the number whose dependencies are known.
@@ -391,7 +424,7 @@ func (c *Controller) Counts() (total, tracked int) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return total, c.tracked
+	return total, c.trackedCount
 }
 
 // ConditionCounts counts the cached XRs by their conditions, in linear time.
@@ -405,10 +438,10 @@ func (c *Controller) ConditionCounts() store.ConditionCounts {
 
 // HeldDeletions returns the number of composed resources whose deletion waits for approval.
 func (c *Controller) HeldDeletions() int {
-	if c.held == nil {
+	if c.heldDeletions == nil {
 		return 0
 	}
-	return c.held()
+	return c.heldDeletions()
 }
 
 func nameOf(obj *unstructured.Unstructured) types.NamespacedName {

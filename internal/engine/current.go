@@ -39,7 +39,11 @@ func (r *Reconcile) catchUpWatches(ctx context.Context) error {
 	refs := r.controller.upstreamReferences(r.key)
 	// All connections come first, so that retries during an outage make no request.
 	for _, ref := range refs {
-		if s := watches.Snapshot(ref.GVK); s.Informer != nil && !s.Unserved && (!s.Live || !s.Informer.Connected()) {
+		s := watches.Snapshot(ref.GVK)
+		if s.Informer == nil || s.Unserved {
+			continue // There is no cache to check.
+		}
+		if !s.Live || !s.Informer.Connected() {
 			return fmt.Errorf("the watch of %s %w", kindText(ref.GVK), store.ErrDisconnected)
 		}
 	}
@@ -122,7 +126,8 @@ func (e *Engine) parentOf(obj *unstructured.Unstructured) (*Controller, types.Na
 	kind := schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]).GroupKind()
 	key := types.NamespacedName{Namespace: ref["namespace"], Name: ref["name"]}
 	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
-		kind, key = schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind(), controllerOf(obj)
+		kind = schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()
+		key = controllerOf(obj)
 	}
 	for _, c := range e.allControllers() {
 		if c.kind.GroupKind() != kind {

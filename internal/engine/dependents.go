@@ -78,16 +78,17 @@ func (e *Engine) RequiredBy(kind schema.GroupKind, obj metav1.Object) Dependents
 // dependentsOf returns the XRs that compose an object, and the others that require it, as by
 // addDependents. It considers all watched versions, because a client can delete through any of them.
 func (e *Engine) dependentsOf(kind schema.GroupKind, obj metav1.Object) (composing, requiring map[Dependent]bool) {
-	composing, requiring = map[Dependent]bool{}, map[Dependent]bool{}
+	composing = map[Dependent]bool{}
+	requiring = map[Dependent]bool{}
 	for gvk, subscribers := range e.watches.Subscribers(kind) {
-		ref := dependency.Reference{GVK: gvk, Namespace: obj.GetNamespace(), Name: obj.GetName()}
+		key := types.NamespacedName{Namespace: obj.GetNamespace(), Name: obj.GetName()}
 		for _, s := range subscribers {
 			c := s.(subscriber)
 			all, composers := c.usersOf(gvk, obj)
 			c.addDependents(composing, composers)
 			c.addDependents(requiring, all)
 			if c.kind.GroupKind() == kind {
-				delete(requiring, Dependent{Kind: c.kind, Resource: c.resource(), XR: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}) // ignore self-references
+				delete(requiring, Dependent{Kind: c.kind, Resource: c.resource(), XR: key}) // ignore self-references
 			}
 		}
 	}
@@ -126,7 +127,7 @@ func (e *Engine) ContentsRequiredBy(ctx context.Context, namespace string) Depen
 	return xrs
 }
 
-// addDependents maps each XR to whether it remains, that is, still needs its pipeline.
+// addDependents maps each XR to whether it still runs its pipeline.
 func (c *Controller) addDependents(in map[Dependent]bool, xrs []types.NamespacedName) {
 	if c.id.Role != RoleComposite {
 		return
@@ -136,7 +137,7 @@ func (c *Controller) addDependents(in map[Dependent]bool, xrs []types.Namespaced
 	defer c.mu.Unlock()
 	for _, xr := range xrs {
 		state := c.states[xr]
-		in[Dependent{Kind: c.kind, Resource: resource, XR: xr}] = state == nil || !state.retired
+		in[Dependent{Kind: c.kind, Resource: resource, XR: xr}] = state == nil || !state.skipsPipeline
 	}
 }
 

@@ -56,9 +56,9 @@
 //
 // # State of an XR
 //
-// The controller has one entry per XR, to which the reconciler attaches its own state (Attach). The
-// entry is dropped, and the attachment released, when a reconcile finds the XR deleted or recreated
-// (replaceEntry), and when the controller is removed (Remove).
+// The controller has one objectState per XR, to which the reconciler attaches its own (Attach). The
+// state is dropped, and the attachment released, when a reconcile finds the XR deleted or recreated
+// (replaceState), and when the controller is removed (Remove).
 //
 // # Locks
 //

@@ -28,7 +28,7 @@ func TenantShare(workers int) int { return workers * workersPerIdleWorker / (wor
 
 // tenantOf returns the tenant of the requested object; see v1.TenantOf.
 func (c *Controller) tenantOf(request reconcile.Request) string {
-	if informer := c.synced.Load(); informer != nil && request.Namespace == "" {
+	if informer := c.syncedInformer.Load(); informer != nil && request.Namespace == "" {
 		if entry := informer.Entry("", request.Name); entry != nil {
 			return v1.TenantOf(&metav1.ObjectMeta{Labels: entry.GetLabels()})
 		}
@@ -187,7 +187,8 @@ func (o *fairOrder) finish(request reconcile.Request) {
 		o.runningHigh--
 	}
 	delete(o.running, request)
-	if o.occupied[tenant]--; o.occupied[tenant] == 0 {
+	o.occupied[tenant]--
+	if o.occupied[tenant] == 0 {
 		delete(o.occupied, tenant)
 	}
 }

@@ -40,8 +40,10 @@ func (g Graph) Dependents(kind schema.GroupKind, key types.NamespacedName, label
 			}
 			found := byKind[c.kind]
 			all, composing := c.usersOf(gvk, object)
-			if found.All = append(found.All, all...); len(found.All) > 0 {
-				found.Kind, found.IsClaim = c.kind, c.id.Role == RoleClaim
+			found.All = append(found.All, all...)
+			if len(found.All) > 0 {
+				found.Kind = c.kind
+				found.IsClaim = c.id.Role == RoleClaim
 				found.Composing = append(found.Composing, composing...)
 				byKind[c.kind] = found
 			}
@@ -59,7 +61,8 @@ func (g Graph) Requirements(kind schema.GroupKind, key types.NamespacedName) []d
 				return r.Step == "" && r.From != dependency.Connection
 			})
 			for i, r := range all {
-				if readable, _ := g.engine.confine(key, r); r.Reference.Name == "" {
+				if r.Reference.Name == "" {
+					readable, _ := g.engine.confine(key, r)
 					all[i].Reference = readable.Reference
 				}
 			}

@@ -50,17 +50,21 @@ func (l *largeReconciles) add(group largeGroup, delta int) bool {
 	return true
 }
 
-// admit reports whether the request may be reconciled now. If so, the caller must call done. It does
-// not wait, because waiting would occupy a worker.
-func (c *Controller) admit(request reconcile.Request) (done func(), ok bool) {
-	if informer := c.synced.Load(); informer != nil {
-		if entry := informer.Entry(request.Namespace, request.Name); entry != nil && entry.Large() {
-			group := largeGroup{unreadable: entry.Unreadable()}
-			if !group.unreadable {
-				group.tenant = c.tenantOf(request)
-			}
-			return func() { c.large.add(group, -1) }, c.large.add(group, 1)
-		}
+// limitLarge reports whether the request may be reconciled now, which is always true for a small
+// object. If so, the caller must call release. It does not wait, because that would occupy a worker.
+func (c *Controller) limitLarge(request reconcile.Request) (release func(), admitted bool) {
+	informer := c.syncedInformer.Load()
+	if informer == nil {
+		return func() {}, true
 	}
-	return func() {}, true
+	entry := informer.Entry(request.Namespace, request.Name)
+	if entry == nil || !entry.Large() {
+		return func() {}, true
+	}
+	group := largeGroup{unreadable: entry.Unreadable()}
+	if !group.unreadable {
+		group.tenant = c.tenantOf(request)
+	}
+	admitted = c.large.add(group, 1)
+	return func() { c.large.add(group, -1) }, admitted
 }

@@ -136,7 +136,8 @@ func (m *Metrics) dropController(controller string) {
 // watchCounters returns the counters of the controller's subscriptions to a kind. It creates both
 // series, so that their difference is defined before the first stop.
 func (c *Controller) watchCounters(gvk schema.GroupVersionKind) (starts, stops prometheus.Counter) {
-	m, labels := c.engine.metrics, prometheus.Labels{labelController: c.id.String(), labelType: c.watchType(gvk)}
+	m := c.engine.metrics
+	labels := prometheus.Labels{labelController: c.id.String(), labelType: c.watchType(gvk)}
 	return m.watchStarts.With(labels), m.watchStops.With(labels)
 }
 

@@ -27,7 +27,9 @@ func (r *Reconcile) TrackedObjects() []dependency.ResolvedReference {
 	c := r.controller
 	var out []dependency.ResolvedReference
 	for _, ref := range c.tracker.References(r.key) {
-		if cache := c.engine.watches.Snapshot(ref.GVK); ref.Name != "" && (cache.Live || cache.Relisting) {
+		cache := c.engine.watches.Snapshot(ref.GVK)
+		isCached := cache.Live || cache.Relisting
+		if ref.Name != "" && isCached {
 			out = append(out, dependency.ResolvedReference{Reference: ref, Resource: cache.Informer.Kind().Resource})
 		}
 	}

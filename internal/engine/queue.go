@@ -91,14 +91,18 @@ func (q *fairQueue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.R
 }
 
 func (q *fairQueue) addLocked(request reconcile.Request, after time.Duration, priority int, inBurst bool) {
-	if q.delayed == nil || q.order.promote(request, priority) {
+	if q.delayed == nil {
+		return // The queue was shut down.
+	}
+	if alreadyDue := q.order.promote(request, priority); alreadyDue {
 		return
 	}
 	now := time.Now()
 	if earlier, ok := q.delayed[request]; ok {
 		earlier.timer.Stop()
 		delete(q.delayed, request)
-		after, priority = min(after, earlier.due.Sub(now)), max(priority, earlier.priority)
+		after = min(after, earlier.due.Sub(now))
+		priority = max(priority, earlier.priority)
 		inBurst = inBurst || earlier.inBurst
 	}
 	if after <= 0 {
@@ -123,7 +127,8 @@ func (q *fairQueue) addLocked(request reconcile.Request, after time.Duration, pr
 // GetWithPriority implements priorityqueue.PriorityQueue. It does not drain the queue at shutdown.
 func (q *fairQueue) GetWithPriority() (request reconcile.Request, priority int, shutdown bool) {
 	for {
-		if request, shutdown = q.Get(); shutdown || q.ShuttingDown() {
+		request, shutdown = q.Get()
+		if shutdown || q.ShuttingDown() {
 			return reconcile.Request{}, 0, true
 		}
 		priority = q.order.priorityOf(request)

@@ -52,11 +52,12 @@ type Outcome struct {
 	Result string
 	// Writes lists the changed objects, including the reconciled one, for the circuit breaker.
 	Writes []dependency.Write
-	// Related lists the references that were passed to Depend although the object does not compose them.
+	// Related lists the references that were passed to Depend only to watch them. The object does not
+	// count as composing them.
 	Related []dependency.Reference
-	// Urgent keeps bursts from delaying the next reconcile.
+	// Urgent starts the next reconcile without waiting for further changes; see BurstOptions.
 	Urgent bool
-	// Exempt is true if the writes cannot be part of an update loop, whatever the cause.
+	// Exempt hides the writes from the circuit breaker, because they cannot be part of an update loop.
 	Exempt bool
 	// Aborted carries the cause over to the next reconcile.
 	Aborted bool
@@ -70,39 +71,56 @@ func (r *Reconcile) Finish(o Outcome) {
 	c := r.controller
 	c.metrics.reconciles.WithLabelValues(o.Result).Inc()
 	c.setRelated(r.key, o.Related)
-	charged := r.cause
-	// A requeued reconcile can read and revert an external change before its event is delivered.
-	if charged == nil && slices.ContainsFunc(o.Writes, func(w dependency.Write) bool { return w.DriftCorrected }) {
-		charged = &Cause{}
-	}
-	if o.Exempt {
-		charged = nil
-	}
 	if o.Urgent {
 		c.flushBursts(r.key)
 	}
-	c.recordWrites(r.key, charged, o.Writes)
+	c.recordWrites(r.key, r.causeToCharge(o), o.Writes)
 	if o.Aborted && r.cause != nil {
 		c.causes.add(r.cause, r.key)
 	}
 	c.finishCause(r.key, o.Aborted)
-	if o.Forbidden && c.forbidden.add(r.key) {
-		c.retry(r.key)
+	if o.Forbidden {
+		permissionsChanged := c.forbidden.add(r.key)
+		if permissionsChanged {
+			c.retry(r.key)
+		}
 	}
 }
 
-// load reads the object from the cache and resets its state for a new reconcile.
+// causeToCharge returns the cause under which the circuit breaker counts the reconcile's writes, or
+// nil if it must not count them.
+func (r *Reconcile) causeToCharge(o Outcome) *Cause {
+	if o.Exempt {
+		return nil
+	}
+	if r.cause != nil {
+		return r.cause
+	}
+	// A requeued reconcile can read and revert an external change before its event is delivered.
+	// The revert counts, although its cause is unknown.
+	if slices.ContainsFunc(o.Writes, func(w dependency.Write) bool { return w.DriftCorrected }) {
+		return &Cause{}
+	}
+	return nil
+}
+
+// load reads the object from the cache and resets its state for a new reconcile. See Object for the
+// results.
 func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstructured, fresh bool) {
-	began := time.Now() // orders reads and cache invalidations, so it must advance
+	// ValidateCaches compares this with the times of watches, which always use the real clock.
+	began := time.Now()
 	informer := c.Informer()
 	if informer == nil {
 		return nil, false
 	}
+
+	// Reset the state before the read, so that any event that the read misses enqueues the XR and
+	// counts toward its next reconcile.
 	c.mu.Lock()
 	state, known := c.states[name]
 	if known {
 		state.hashValid = false
-		state.pending.start(c.engine.clock.Now()) // before the read, which may miss a later edit
+		state.pending.start(c.engine.clock.Now())
 	}
 	c.mu.Unlock()
 
@@ -110,52 +128,64 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 	if obj == nil {
 		return nil, true
 	}
-	hash, retired := c.hash(obj), !xr.New(obj, false).NeedsPipeline()
-	if !known || state.uid != obj.GetUID() {
-		state = &objectState{uid: obj.GetUID(), retired: retired}
-		c.replaceEntry(name, state)
+	hash := c.hash(obj)
+	skipsPipeline := !xr.New(obj, false).NeedsPipeline()
+	if !known || state.uid != obj.GetUID() { // The object is new, or was recreated.
+		state = &objectState{uid: obj.GetUID(), skipsPipeline: skipsPipeline}
+		c.replaceState(name, state)
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	state.began, state.retired = began, retired
+	state.began = began
+	state.skipsPipeline = skipsPipeline
 	now := c.engine.clock.Now()
-	fresh = state.writtenVersion == "" || !older(obj.GetResourceVersion(), state.writtenVersion)
-	if fresh {
-		state.hash, state.hashValid, state.staleSince = hash, true, time.Time{}
-		c.startLocked(state, now)
-		return obj, true
+	cacheLacksLastWrite := state.writtenVersion != "" && older(obj.GetResourceVersion(), state.writtenVersion)
+	if cacheLacksLastWrite {
+		// The write's event enqueues the XR again. That reconcile replaces this one, so it must not
+		// wait for further changes a second time.
+		state.pending.add(now, 0, "")
+		if state.staleSince.IsZero() {
+			state.staleSince = now
+		}
+		return obj, false
 	}
-	state.pending.add(now, 0, "") // The changes have already waited.
-	if state.staleSince.IsZero() {
-		state.staleSince = now
-	}
-	return obj, false
+	state.hash = hash
+	state.hashValid = true
+	state.staleSince = time.Time{}
+	c.startBreakerLocked(state, now)
+	return obj, true
 }
 
 // metadataOf returns the metadata that a write of the status does not change.
 func metadataOf(obj *unstructured.Unstructured) any { return xr.View(obj)["metadata"] }
 
-// older reports whether resource version a precedes b. Incomparable versions count as current; the
-// XR's next event corrects any error.
+// older reports whether resource version a precedes b. It returns false if they cannot be compared.
+// A reconcile may then start from a stale XR, which the XR's next event corrects.
 func older(a, b string) bool {
 	order, err := resourceversion.CompareResourceVersion(a, b)
 	return err == nil && order < 0
 }
 
 // Wrote records an XR returned by the API server, usually for a write, so that no reconcile starts
-// from an older version. If the hash changed, the next event always enqueues the XR: another client
-// may revert the write, and a relist would deliver only the reverted state.
+// from an older version.
 func (r *Reconcile) Wrote(obj *unstructured.Unstructured) {
 	c := r.controller
 	hash := c.hash(obj)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if state, ok := c.states[r.key]; ok && state.uid == obj.GetUID() {
-		state.writtenVersion, state.staleSince = obj.GetResourceVersion(), time.Time{}
-		state.hashValid = state.hashValid && state.hash == hash
-		state.pending.written = append(state.pending.written, state.writtenVersion)
+	state, ok := c.states[r.key]
+	if !ok || state.uid != obj.GetUID() {
+		return
 	}
+	state.writtenVersion = obj.GetResourceVersion()
+	state.staleSince = time.Time{}
+	if state.hash != hash {
+		// Make onXR accept the next event. If another client reverts the write while the watch is down,
+		// the only event has the old hash.
+		state.hashValid = false
+	}
+	state.pending.written = append(state.pending.written, state.writtenVersion)
 }
 
 // Lag returns how long the cache has been older than the last write to the XR, or zero if the last
@@ -171,7 +201,8 @@ func (r *Reconcile) Lag() time.Duration {
 	return c.engine.clock.Since(state.staleSince)
 }
 
-// Requirements returns the step's previous requirements, for seeding.
+// Requirements returns what the step required in the previous reconcile, so that its first request
+// can already include those resources.
 func (r *Reconcile) Requirements(step string) []dependency.Requirement {
 	return r.controller.tracker.Requirements(r.key, step)
 }
@@ -198,17 +229,18 @@ func (r *Reconcile) Fail() {
 // Forget drops all state of a deleted XR, and releases its Attachment. Only that XR's reconcile
 // may call it.
 func (r *Reconcile) Forget() {
-	r.controller.replaceEntry(r.key, nil)
+	r.controller.replaceState(r.key, nil)
 }
 
-// MarkTracked counts the XR as settled. Call it instead of Track for an XR that is paused, is being
-// deleted or reports a failure.
+// MarkTracked counts the XR among those whose dependencies are known (see Controller.Counts), without
+// changing them. Call it instead of Track for an XR that is paused, is being deleted or reports a
+// failure.
 func (r *Reconcile) MarkTracked() {
 	c := r.controller
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if state, ok := c.states[r.key]; ok && !state.tracked {
 		state.tracked = true
-		c.tracked++
+		c.trackedCount++
 	}
 }

@@ -26,15 +26,23 @@ func (c *Controller) setRelated(key types.NamespacedName, related []dependency.R
 // deletions also watches the other objects under its root, which makes it neither.
 func (c *Controller) usersOf(gvk schema.GroupVersionKind, obj metav1.Object) (all, composing []types.NamespacedName) {
 	matches := func(ref dependency.Reference) bool {
-		return ref.GVK == gvk && (ref.Namespace == "" || ref.Namespace == obj.GetNamespace()) &&
-			(ref.Name == obj.GetName() || ref.Name == "" && labels.SelectorFromValidatedSet(ref.Labels).Matches(labels.Set(obj.GetLabels())))
+		inNamespace := ref.Namespace == "" || ref.Namespace == obj.GetNamespace()
+		if ref.GVK != gvk || !inNamespace {
+			return false
+		}
+		if ref.Name == obj.GetName() {
+			return true
+		}
+		return ref.Name == "" && labels.SelectorFromValidatedSet(ref.Labels).Matches(labels.Set(obj.GetLabels()))
 	}
 	all = c.receivers(gvk, obj)
 	for _, key := range c.tracker.Composing(nil, dependency.Reference{GVK: gvk, Namespace: obj.GetNamespace(), Name: obj.GetName()}) {
-		switch {
-		case !slices.ContainsFunc(c.relatedTo(key), matches):
+		if !slices.ContainsFunc(c.relatedTo(key), matches) {
 			composing = append(composing, key)
-		case !slices.ContainsFunc(c.tracker.AllRequirements(key), func(r dependency.Requirement) bool { return matches(r.Reference) }):
+			continue
+		}
+		isRequired := slices.ContainsFunc(c.tracker.AllRequirements(key), func(r dependency.Requirement) bool { return matches(r.Reference) })
+		if !isRequired {
 			all = slices.DeleteFunc(all, func(other types.NamespacedName) bool { return other == key })
 		}
 	}

@@ -53,7 +53,8 @@ func (e *Engine) preferDenial(ctx context.Context, xr types.NamespacedName, r de
 // clusterScoped returns the form of r that matches events of a cluster-scoped kind. It is tracked
 // in addition to r and belongs to no step, so that seeds equal the function's requirements.
 func clusterScoped(r dependency.Requirement) dependency.Requirement {
-	r.Step, r.Reference.Namespace = "", ""
+	r.Step = ""
+	r.Reference.Namespace = ""
 	return r
 }
 
@@ -108,7 +109,8 @@ func (e *Engine) authorize(xr types.NamespacedName, r dependency.Requirement) er
 	if e.mayRequire(xr, r) {
 		return nil
 	}
-	origin, remedy := "by default", "declare the requirement in the Composition"
+	origin := "by default"
+	remedy := "declare the requirement in the Composition"
 	if policy := e.watches.Policies().Of(r.Reference.GVK.GroupKind()); policy.Name != "" {
 		origin = fmt.Sprintf("by WatchPolicy %q", policy.Name)
 	}

@@ -30,8 +30,12 @@ func (s subscriber) Left(gvk schema.GroupVersionKind) {
 }
 
 func (s subscriber) OnEvent(gvk schema.GroupVersionKind, policy *store.Policy, event *store.Event) {
-	matchedOwn := s.kind == gvk && s.onXR(event.Objects())
-	if s.onDependency(gvk, policy, event) || matchedOwn {
+	matchedXR := false
+	if s.kind == gvk {
+		matchedXR = s.onXR(event.Objects())
+	}
+	matchedDependents := s.onDependency(gvk, policy, event)
+	if matchedXR || matchedDependents {
 		s.metrics.matched.Inc()
 	}
 }

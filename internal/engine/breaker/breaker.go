@@ -170,7 +170,9 @@ func (b *Breaker) Start(now time.Time) (closed bool) {
 // result.
 func (b *Breaker) Charge(now time.Time, c Charge) (opened bool) {
 	if !b.fullAt.After(now) {
-		b.fullAt, b.candidate = now, candidate{} // fully refilled, so discard earlier votes
+		// The budget is fully refilled, so discard earlier votes.
+		b.fullAt = now
+		b.candidate = candidate{}
 	}
 	b.budget = time.Duration(b.settings.Budget+c.Dependencies*b.settings.PerDependency) * b.settings.Refill
 	b.candidate.vote(c, b.settings.Budget/2)
@@ -187,7 +189,8 @@ func (b *Breaker) Charge(now time.Time, c Charge) (opened bool) {
 	default:
 		return false
 	}
-	b.open, b.fullAt = true, now.Add(b.maxDebt())
+	b.open = true
+	b.fullAt = now.Add(b.maxDebt())
 	b.delay = b.settings.Refill
 	b.next = now.Add(b.delay)
 	return true
@@ -275,7 +278,8 @@ func (s *candidate) vote(c Charge, limit int) {
 	case s.votes == 0:
 		*s = candidate{Loop: Loop{Object: c.Cause, Rewritten: c.Rewrote, Unstable: c.Unstable}, votes: 1}
 	case s.Object == c.Cause:
-		s.Rewritten, s.Unstable = c.Rewrote, c.Unstable
+		s.Rewritten = c.Rewrote
+		s.Unstable = c.Unstable
 		s.votes = min(s.votes+1, max(1, limit))
 	default:
 		s.votes--

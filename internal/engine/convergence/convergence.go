@@ -76,7 +76,8 @@ func (c *State) Start(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		}
-		if requested := c.requested.Load(); wait.PollUntilContextCancel(ctx, pollInterval, true, allTracked) == nil {
+		requested := c.requested.Load()
+		if wait.PollUntilContextCancel(ctx, pollInterval, true, allTracked) == nil {
 			c.finished.Store(requested)
 		}
 	}
@@ -115,6 +116,7 @@ func (e Engine) allStarted(ctx context.Context) bool {
 	return e.AllReconciled() && !slices.ContainsFunc(t.XRDs, func(xrd v1.CompositeResourceDefinition) bool {
 		_, runs := e.Controller(engine.CompositeID(xrd.Name))
 		c := xrd.Status.GetCondition(commonv1.TypeEstablished)
-		return !runs && t.Self.Owns(&xrd) && (c.Status == corev1.ConditionTrue || c.Reason == commonv1.ReasonChangeRefused)
+		needsController := c.Status == corev1.ConditionTrue || c.Reason == commonv1.ReasonChangeRefused
+		return !runs && t.Self.Owns(&xrd) && needsController
 	})
 }
