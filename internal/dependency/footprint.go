@@ -41,7 +41,10 @@ func (p *pairs) bytes() int {
 
 // bytes assumes one chunk per set and some spare capacity per ID.
 func (g *groups[N]) bytes() int {
-	const chunkBytes, numberBytes = 28, 5
+	const (
+		chunkBytes  = 28
+		numberBytes = 5
+	)
 	return g.sets.bytes() + (int(g.sets.len)-len(g.spare))*chunkBytes + g.inSets*numberBytes
 }
 

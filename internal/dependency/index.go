@@ -103,7 +103,9 @@ func (x *index) addSelector(id entryID, key entryKey) {
 	fewest := -1
 	for k, v := range x.selector(key).pairs {
 		if n := x.selectorCount(key.kind, key.namespace, k, v); fewest < 0 || n < fewest {
-			best.key, best.value, fewest = k, v, n
+			best.key = k
+			best.value = v
+			fewest = n
 		}
 	}
 	if fewest < 0 {

@@ -89,7 +89,8 @@ func (k *kinds) release(id kindID) {
 	if row.uses == 0 {
 		panic("dependency: released an unreferenced kind")
 	}
-	if row.uses--; row.uses == 0 {
+	row.uses--
+	if row.uses == 0 {
 		k.bytes -= gvkBytes(row.gvk)
 		k.table.remove(uint32(id))
 	}
@@ -114,7 +115,8 @@ func (k *kinds) removeEntry(id kindID, of term) {
 	if !of.byName() {
 		row.selectors--
 	}
-	if row.entries--; row.entries == 0 {
+	row.entries--
+	if row.entries == 0 {
 		k.dropStats(row.statsIndex)
 	}
 }
@@ -136,7 +138,8 @@ func (k *kinds) count(id kindID, references int) {
 func (k *kinds) addDependent(id kindID, rec recordID) {
 	row := k.at(id)
 	var added bool
-	if row.dependents, added = k.dependents.add(row.dependents, rec); added {
+	row.dependents, added = k.dependents.add(row.dependents, rec)
+	if added {
 		k.stats[row.statsIndex].Dependents++
 	}
 }
@@ -145,7 +148,8 @@ func (k *kinds) addDependent(id kindID, rec recordID) {
 func (k *kinds) removeDependent(id kindID, rec recordID) {
 	row := k.at(id)
 	var removed bool
-	if row.dependents, removed = k.dependents.remove(row.dependents, rec); removed {
+	row.dependents, removed = k.dependents.remove(row.dependents, rec)
+	if removed {
 		k.stats[row.statsIndex].Dependents--
 	}
 }

@@ -62,7 +62,8 @@ const (
 func (r *record) lists() [3]depList {
 	lists := [3]depList{r.succeeded}
 	if r.pending != nil {
-		lists[1], lists[2] = r.pending.failed, r.pending.current
+		lists[failed] = r.pending.failed
+		lists[current] = r.pending.current
 	}
 	return lists
 }

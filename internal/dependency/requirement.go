@@ -32,7 +32,8 @@ func (x *index) internComposed(last []entryID, composes []Reference) []entryID {
 			e = x.intern(&composes[i])
 			rest = after(last, e)
 		}
-		next[i], last = e, rest
+		next[i] = e
+		last = rest
 	}
 	return next
 }
@@ -50,7 +51,8 @@ func (x *index) internRequired(last []requirement, requires []Requirement) []req
 			q = x.internRequirement(&requires[i])
 			rest = after(last, q)
 		}
-		next[i], last = q, rest
+		next[i] = q
+		last = rest
 	}
 	return next
 }
@@ -192,7 +194,8 @@ func (x *index) findOrigin(r *Requirement) (origin, bool) {
 	if !r.Subject.Empty() {
 		a.subject = x.kinds.find(r.Subject)
 	}
-	return a, stepHeld && nameHeld && (r.Subject.Empty() || a.subject != 0)
+	subjectHeld := r.Subject.Empty() || a.subject != 0
+	return a, stepHeld && nameHeld && subjectHeld
 }
 
 // seeds returns the step's latest requirement for each seeded source and name. It returns nil if
@@ -203,8 +206,10 @@ func (x *index) seeds(rec *record, step string) []Requirement {
 	id, ok := x.names.find(step)
 	for _, list := range rec.lists() {
 		for _, q := range list.required {
+			if !ok || q.step != id {
+				continue
+			}
 			switch {
-			case !ok || q.step != id:
 			case q.from == Intermediate:
 				return nil
 			case q.from.Seeded():

@@ -42,12 +42,15 @@ type Object interface {
 func (t *Tracker) Dependants(dst []XR, gvk schema.GroupVersionKind, obj Object) []XR {
 	s := t.searches.Get().(*search)
 	defer t.recycle(s)
-	s.gvk, s.namespace, s.name = gvk, obj.GetNamespace(), obj.GetName()
+	s.gvk = gvk
+	s.namespace = obj.GetNamespace()
+	s.name = obj.GetName()
 
 	for more := true; more; {
 		// GetLabels may copy the map, so call it only if needed and outside the lock.
 		if !s.labeled && t.hasSelectors(gvk) {
-			s.labels, s.labeled = obj.GetLabels(), true
+			s.labels = obj.GetLabels()
+			s.labeled = true
 		}
 		dst, more = t.dependents(dst, s)
 		if s.start > 0 && more {
@@ -129,7 +132,8 @@ func (t *Tracker) dependentsOfKind(dst []XR, s *search) (_ []XR, more bool) {
 
 	s.records = s.records[:0]
 	t.index.kinds.eachDependent(s.gvk, s.start, func(rec recordID) bool {
-		s.start, more = rec, len(s.records) == t.batch
+		s.start = rec
+		more = len(s.records) == t.batch
 		if !more {
 			s.records = append(s.records, rec)
 		}
@@ -146,7 +150,8 @@ func (t *Tracker) Composing(dst []XR, ref Reference) []XR { return t.holding(dst
 func (t *Tracker) Requiring(dst []XR, ref Reference) []XR { return t.holding(dst, &ref, required) }
 
 func (t *Tracker) holding(dst []XR, ref *Reference, as role) []XR {
-	for start, more := recordID(0), true; more; {
+	var start recordID
+	for more := true; more; {
 		dst, start, more = t.holdingFrom(dst, ref, as, start)
 	}
 	return dst
@@ -163,7 +168,8 @@ func (t *Tracker) holdingFrom(dst []XR, ref *Reference, as role, start recordID)
 	}
 	scanned := 0
 	t.index.entries.eachHolder(e, start, func(id recordID) bool {
-		next, more = id, scanned == t.batch
+		next = id
+		more = scanned == t.batch
 		if rec := t.records.at(id); !more && rec.has(useOf(e, as)) {
 			dst = append(dst, rec.xr)
 		}
@@ -178,8 +184,10 @@ func (t *Tracker) holdingFrom(dst []XR, ref *Reference, as role, start recordID)
 func (t *Tracker) ReferencesIn(namespace string) []Reference {
 	const batch = 16 * defaultBatch // rows are a few bytes each
 	var refs []Reference
-	for start, more := entryID(0), true; more; start += batch {
+	var start entryID
+	for more := true; more; {
 		refs, more = t.referencesIn(refs, namespace, start, start+batch)
+		start += batch
 	}
 	return refs
 }

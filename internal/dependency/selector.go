@@ -43,7 +43,8 @@ func (s selector) pairs(yield func(key, value string) bool) {
 
 // cut returns the first length-prefixed string and the remainder.
 func (s selector) cut() (string, selector) {
-	length, shift := 0, 0
+	length := 0
+	shift := 0
 	for {
 		b := s[0]
 		s = s[1:]

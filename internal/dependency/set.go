@@ -59,12 +59,13 @@ func (s *set[N]) each(start N, visit func(N) bool) {
 	}
 	i := s.chunkOf(start)
 	at, _ := slices.BinarySearch(s.chunks[i], start)
-	for ; i < len(s.chunks); i, at = i+1, 0 {
+	for ; i < len(s.chunks); i++ {
 		for _, n := range s.chunks[i][at:] {
 			if !visit(n) {
 				return
 			}
 		}
+		at = 0
 	}
 }
 
@@ -106,11 +107,15 @@ func (s *set[N]) split(i int) {
 // compact frees a chunk's unused memory after a removal.
 func (s *set[N]) compact(i int) {
 	chunk := s.chunks[i]
-	switch {
-	case len(chunk) == 0:
+	if len(chunk) == 0 {
 		s.chunks = slices.Delete(s.chunks, i, i+1)
-	case s.join(i) || i > 0 && s.join(i-1):
-	case len(chunk) < cap(chunk)/4:
+		return
+	}
+	joined := s.join(i)
+	if !joined && i > 0 {
+		joined = s.join(i - 1)
+	}
+	if !joined && len(chunk) < cap(chunk)/4 {
 		s.chunks[i] = slices.Clone(chunk)
 	}
 }

@@ -73,7 +73,8 @@ func (t *stringTable) release(id stringID) {
 	if *uses == 0 {
 		panic("dependency: released an unreferenced string")
 	}
-	if *uses--; *uses == 0 {
+	*uses--
+	if *uses == 0 {
 		t.bytes -= allocated(len(t.get(id)))
 		t.table.remove(uint32(id))
 	}

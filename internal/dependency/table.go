@@ -59,7 +59,8 @@ func (t *table[T]) add(value T) uint32 {
 	}
 	*t.rows.at(n) = value
 	t.chain(n)
-	if t.size++; t.size > perBucket*int(t.buckets.len) {
+	t.size++
+	if t.size > perBucket*int(t.buckets.len) {
 		t.split()
 	}
 	return n
@@ -80,7 +81,8 @@ func (t *table[T]) remove(n uint32) {
 	*row = zero
 	*t.links.at(n) = t.free
 	t.free = n
-	if t.size--; t.buckets.len > 1 && t.size < int(t.buckets.len) {
+	t.size--
+	if t.buckets.len > 1 && t.size < int(t.buckets.len) {
 		t.join()
 	}
 }

@@ -105,8 +105,10 @@ func (t *Tracker) depends(xr XR, ref Reference) bool {
 		return false
 	}
 	rec := t.records.at(id)
-	return slices.Contains(rec.succeeded.composed, e) ||
-		rec.pending != nil && slices.Contains(rec.pending.current.composed, e)
+	if slices.Contains(rec.succeeded.composed, e) {
+		return true
+	}
+	return rec.pending != nil && slices.Contains(rec.pending.current.composed, e)
 }
 
 // Track ends a successful reconcile and replaces the XR's record. The arguments may be empty,
@@ -125,7 +127,10 @@ func (t *Tracker) Track(xr XR, composes []Reference, requires []Requirement) {
 	id := t.recordLocked(xr)
 	last := t.records.at(id).lists()
 	next := t.index.internList(&last[succeeded], composes, requires)
-	t.changeLocked(id, func(rec *record) { rec.succeeded, rec.pending = next, nil })
+	t.changeLocked(id, func(rec *record) {
+		rec.succeeded = next
+		rec.pending = nil
+	})
 	t.index.releaseOrigins(last[:]...)
 }
 
@@ -173,7 +178,10 @@ func (t *Tracker) Forget(xr XR) {
 		return
 	}
 	last := t.records.at(id).lists()
-	t.changeLocked(id, func(rec *record) { rec.succeeded, rec.pending = depList{}, nil })
+	t.changeLocked(id, func(rec *record) {
+		rec.succeeded = depList{}
+		rec.pending = nil
+	})
 	t.index.releaseOrigins(last[:]...)
 	t.index.releaseNamespace(xr.Namespace)
 	t.records.remove(id)
@@ -251,7 +259,9 @@ func (t *Tracker) changeLocked(id recordID, mutate func(*record)) {
 	t.after = rec.appendUses(t.after[:0])
 	t.index.relink(id, t.before, t.after)
 	if cap(t.before)+cap(t.after) > maxBufferedUses {
-		t.before, t.after, t.index.scratch = nil, nil, nil
+		t.before = nil
+		t.after = nil
+		t.index.scratch = nil
 	}
 }
 
@@ -261,5 +271,6 @@ const maxBufferedUses = 4096
 func (t *Tracker) resetLocked() {
 	t.records = newRecords()
 	t.index = newIndex()
-	t.before, t.after = nil, nil
+	t.before = nil
+	t.after = nil
 }
