@@ -55,9 +55,9 @@ type connection struct {
 	beta atomic.Bool
 
 	// Guarded by Connections.mu.
-	calls   int
-	retired bool
-	suspect bool // a call timed out, so later calls use a new connection
+	calls    int
+	draining bool // takes no new calls, and is closed after the last one
+	suspect  bool // a call timed out, so later calls use a new connection
 
 	mu      sync.Mutex // guards the fields below
 	down    *callError // last connection error; nil if reachable or not yet tried
@@ -157,7 +157,8 @@ func (c *connection) method() string {
 
 // callWithFallback uses the protocol version that last worked, and falls back to the other one.
 func (c *connection) callWithFallback(ctx context.Context, req *pipeline.Request) (*pipeline.Response, *callError) {
-	method, other := methodV1, methodV1Beta1
+	method := methodV1
+	other := methodV1Beta1
 	if c.beta.Load() {
 		method, other = other, method
 	}
@@ -187,7 +188,8 @@ func (c *connection) invoke(ctx context.Context, method string, req *pipeline.Re
 		return nil, c.clientError(codes.DeadlineExceeded)
 	}
 	// Server errors have a trailer. Errors without one originate in the gRPC client.
-	if st := status.Convert(err); len(trailer) > 0 {
+	if len(trailer) > 0 {
+		st := status.Convert(err)
 		// DeadlineExceeded may come from a proxy rather than from the function.
 		responded := st.Code() != codes.DeadlineExceeded
 		return nil, &callError{code: st.Code(), cause: stable(req.Secrets().Text(st.Message())), responded: responded}

@@ -159,7 +159,7 @@ func (c *Connections) callOn(
 // Forget closes the function's connection after its last call completes.
 func (c *Connections) Forget(function string) {
 	c.mu.Lock()
-	idle := c.retireLocked(function)
+	idle := c.drainLocked(function)
 	c.mu.Unlock()
 	idle.close()
 }
@@ -186,7 +186,8 @@ func (c *Connections) ForgetXR(xr types.UID) {
 func (c *Connections) Close() {
 	c.mu.Lock()
 	open := c.open
-	c.open, c.closed = nil, true
+	c.open = nil
+	c.closed = true
 	c.mu.Unlock()
 	for _, conn := range open {
 		conn.close()
@@ -211,7 +212,8 @@ func (c *Connections) acquireLocked(function string, at target) (conn, idle *con
 	conn = c.open[function]
 	var down *callError
 	if conn != nil && conn.target == at && !conn.suspect {
-		if down = conn.redialCause(); down == nil {
+		down = conn.redialCause()
+		if down == nil {
 			conn.calls++
 			return conn, nil, false, nil
 		}
@@ -222,7 +224,7 @@ func (c *Connections) acquireLocked(function string, at target) (conn, idle *con
 	if err != nil {
 		return nil, nil, false, err
 	}
-	idle = c.retireLocked(function)
+	idle = c.drainLocked(function)
 	c.open[function] = fresh
 	fresh.calls++
 	return fresh, idle, down != nil, nil
@@ -253,15 +255,15 @@ func (c *Connections) markSuspect(conn *connection) {
 	conn.suspect = true
 }
 
-// retireLocked makes the function's connection, if any, unavailable for new
+// drainLocked makes the function's connection, if any, unavailable for new
 // calls, and returns it if no call uses it, for the caller to close.
-func (c *Connections) retireLocked(function string) (idle *connection) {
+func (c *Connections) drainLocked(function string) (idle *connection) {
 	conn, ok := c.open[function]
 	if !ok {
 		return nil
 	}
 	delete(c.open, function)
-	conn.retired = true
+	conn.draining = true
 	if conn.calls > 0 {
 		return nil
 	}
@@ -271,7 +273,7 @@ func (c *Connections) retireLocked(function string) (idle *connection) {
 func (c *Connections) release(conn *connection) {
 	c.mu.Lock()
 	conn.calls--
-	last := conn.retired && conn.calls == 0
+	last := conn.draining && conn.calls == 0
 	c.mu.Unlock()
 	if last {
 		conn.close()

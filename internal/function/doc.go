@@ -5,7 +5,7 @@
 //
 // Connections is a pipeline.Caller with one connection per function. A pipeline.Evaluator that uses
 // it directly sends each request at most once, as functions with side effects require. Package
-// cache adds response caching and seeding for XRs.
+// runner adds response caching and seeding for XRs.
 //
 // # Failure isolation
 //

@@ -151,6 +151,7 @@ func (g *gate) tryAcquire(origin Origin, bulk *bulkCall, arrived time.Time) (p *
 		mayWait := arrived.Add(min(overdueAfter, maxWait)).Sub(now)
 		switch {
 		case left > 0 && !g.burstExhausted(now):
+			// The function responds in time, so the call gets an ordinary permit.
 		case g.mayUseReserve(origin.Tenant):
 			p.reserved = true
 		case g.isSaturated():
@@ -159,7 +160,8 @@ func (g *gate) tryAcquire(origin Origin, bulk *bulkCall, arrived time.Time) (p *
 		case left > 0:
 			return g.waitLocked(min(left, mayWait))
 		case !g.probing:
-			p.probe, g.probing = true, true
+			p.probe = true
+			g.probing = true
 		case g.hasReservedSince(origin.Tenant, now.Add(-overdueAfter)):
 			return g.waitLocked(mayWait)
 		case g.waiting < max(1, g.limit/2):
@@ -232,9 +234,13 @@ func (g *gate) burstExhausted(now time.Time) bool {
 	if g.isSaturated() {
 		return true
 	}
-	most := g.limit + g.credit
-	return len(g.inFlight) >= most && g.inFlight[len(g.inFlight)-most].number > g.lastResponseSeq &&
-		(g.expectedLatency(now) < minOverdueAfter || g.lastErr != nil)
+	allowance := g.limit + g.credit
+	if len(g.inFlight) < allowance {
+		return false
+	}
+	usedSinceLastResponse := g.inFlight[len(g.inFlight)-allowance].number > g.lastResponseSeq
+	slowButHealthy := g.expectedLatency(now) >= minOverdueAfter && g.lastErr == nil
+	return usedSinceLastResponse && !slowButHealthy
 }
 
 // release returns a permit and records the call's result. Only the function's own responses update
@@ -249,7 +255,9 @@ func (g *gate) release(p *permit, result *callError) {
 	}
 	switch {
 	case result == nil || result.responded:
-		g.lastResponseSeq, g.credit, g.lastErr = g.started, min(g.credit+1, 2*g.limit), nil
+		g.lastResponseSeq = g.started
+		g.credit = min(g.credit+1, 2*g.limit)
+		g.lastErr = nil
 		g.lastResponseAt = time.Now()
 		g.capacity.observe(time.Since(p.startTime), p.concurrency, len(g.inFlight)+1)
 		delete(g.failures, p.origin.XR)
@@ -257,13 +265,17 @@ func (g *gate) release(p *permit, result *callError) {
 			clear(g.failures) // the function has recovered
 		}
 		if took := time.Since(p.startTime); took >= g.expectedLatency(time.Now()) {
-			g.peak, g.peakAt = took, time.Now()
+			g.peak = took
+			g.peakAt = time.Now()
 		}
 	case result.code != codes.Canceled:
-		g.credit, g.lastErr = 0, result
+		g.credit = 0
+		g.lastErr = result
 		g.failures[p.origin.XR] = result
 	}
-	if p.bulk != nil { // Otherwise the XR's next call may need the capacity.
+	// The end of a call that is not bulk starts no bulk call, because its XR's next step may need the
+	// capacity.
+	if p.bulk != nil {
 		g.endTurnLocked(p.bulk)
 	}
 	close(g.changed)

@@ -89,7 +89,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 
 // startCall counts a request, and returns the function that records its outcome.
 func (m *Metrics) startCall(function string, conn *connection) func(*pipeline.Response, error) {
-	image, endpoint := conn.target.image, cmp.Or(conn.target.sharedEndpoint, conn.target.endpoint)
+	image := conn.target.image
+	endpoint := cmp.Or(conn.target.sharedEndpoint, conn.target.endpoint)
 	m.requests.WithLabelValues(function, image, endpoint, conn.method()).Inc()
 	startTime := time.Now()
 	return func(resp *pipeline.Response, err error) {

@@ -99,7 +99,8 @@ func noActiveRevision(fn *pkgv1.Function) error {
 
 func (c *Connections) revisionTarget(ctx context.Context, function string, active *pkgv1.FunctionRevision) target {
 	at := target{endpoint: active.Status.Target(), version: string(active.UID), certificate: c.certificate(ctx)}
-	at.image, at.sharedEndpoint = active.Spec.Image, active.Status.Endpoint
+	at.image = active.Spec.Image
+	at.sharedEndpoint = active.Status.Endpoint
 	if at.endpoint == Endpoint(active.Name, c.config.Namespace) && !pkgv1.IsExternal(active) {
 		// The revisions share a certificate, which is issued for the Function's name.
 		at.serverName = function + "." + c.config.Namespace
@@ -141,7 +142,10 @@ func (c *Connections) explainFailure(ctx context.Context, function string, at ta
 	if err != nil || active == nil {
 		return callErr.cause
 	}
-	return cmp.Or(noReadyPods(active), callErr.cause)
+	if message := noReadyPods(active); message != "" {
+		return message
+	}
+	return callErr.cause
 }
 
 // noReadyPods returns a message if the revision's runtime is unhealthy, or "". It omits the pod's
@@ -206,7 +210,10 @@ func ActiveRevision(revisions []pkgv1.FunctionRevision) *pkgv1.FunctionRevision 
 	var newest *pkgv1.FunctionRevision
 	for i := range revisions {
 		rev := &revisions[i]
-		if rev.Spec.DesiredState == pkgv1.RevisionActive && !pkgv1.IsExternal(rev) && (newest == nil || isPreferred(rev, newest)) {
+		if rev.Spec.DesiredState != pkgv1.RevisionActive || pkgv1.IsExternal(rev) {
+			continue
+		}
+		if newest == nil || isPreferred(rev, newest) {
 			newest = rev
 		}
 	}
@@ -214,7 +221,9 @@ func ActiveRevision(revisions []pkgv1.FunctionRevision) *pkgv1.FunctionRevision 
 }
 
 func isPreferred(a, b *pkgv1.FunctionRevision) bool {
-	if aServes, bServes := a.Status.Endpoint != "", b.Status.Endpoint != ""; aServes != bServes {
+	aServes := a.Status.Endpoint != ""
+	bServes := b.Status.Endpoint != ""
+	if aServes != bServes {
 		return aServes
 	}
 	return a.Spec.Revision > b.Spec.Revision

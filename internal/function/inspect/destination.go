@@ -43,7 +43,8 @@ type sink interface {
 // ParseDestination parses file:/path or unix:/path. The path must be absolute.
 func ParseDestination(text string) (Destination, error) {
 	scheme, path, _ := strings.Cut(text, ":")
-	if scheme != schemeFile && scheme != schemeUnix || !filepath.IsAbs(path) {
+	knownScheme := scheme == schemeFile || scheme == schemeUnix
+	if !knownScheme || !filepath.IsAbs(path) {
 		return Destination{}, fmt.Errorf("%q is neither file: nor unix: with an absolute path, such as file:/tmp/iterations.jsonl", text)
 	}
 	if scheme == schemeUnix && len(path) > maxSocketPath {

@@ -82,7 +82,8 @@ func lineOf(r *call) (line, error) {
 			return line{}, err
 		}
 		request.Meta = nil // the tag has its own field, and the rest is constant
-		l.Request, l.Tag = redactMessage(request.ProtoReflect()), r.Request.Tag()
+		l.Request = redactMessage(request.ProtoReflect())
+		l.Tag = r.Request.Tag()
 	}
 	if r.Response != nil {
 		response := &fnv1.RunFunctionResponse{}

@@ -75,8 +75,11 @@ func (q *queue) put(i function.Inspection) {
 
 func newCall(i function.Inspection) call {
 	r := call{Inspection: i}
-	if r.size = sizeOf(i); r.size > maxBytes {
-		r.Request, r.Response, r.tooLarge = nil, nil, true
+	r.size = sizeOf(i)
+	if r.size > maxBytes {
+		r.Request = nil
+		r.Response = nil
+		r.tooLarge = true
 		r.size = sizeOf(r.Inspection)
 	}
 	return r
@@ -131,7 +134,8 @@ func (q *queue) clear() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.countDropped(len(q.calls))
-	q.calls, q.bytes = nil, 0
+	q.calls = nil
+	q.bytes = 0
 }
 
 // removeFirst pops the oldest call and clears its slot for garbage collection. q.mu must be held.

@@ -125,7 +125,8 @@ func (s *Stream) wrote() {
 	if s.failing {
 		s.log.Info("Inspection destination is writable again")
 	}
-	s.failing, s.backoff = false, newBackoff()
+	s.failing = false
+	s.backoff = newBackoff()
 	if s.lines.Cap() > maxReusedBuffer {
 		s.lines = bytes.Buffer{}
 	}

@@ -110,7 +110,8 @@ func (p *published) refresh(ctx context.Context, age time.Duration) error {
 		}
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.index, p.indexed = index, now
+		p.index = index
+		p.indexed = now
 		return nil, nil
 	})
 	return err

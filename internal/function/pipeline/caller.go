@@ -18,6 +18,9 @@ type Caller interface {
 
 // isUnavailable reports whether a different request is unlikely to succeed now.
 func isUnavailable(ctx context.Context, err error) bool {
+	if ctx.Err() != nil {
+		return true
+	}
 	var callErr interface{ Unavailable() bool }
-	return ctx.Err() != nil || errors.As(err, &callErr) && callErr.Unavailable()
+	return errors.As(err, &callErr) && callErr.Unavailable()
 }

@@ -30,7 +30,8 @@ type iteration struct {
 func firstIteration(ctx context.Context, step Step, reads *readCache) (*iteration, error) {
 	wanted := make([]dependency.Requirement, 0, len(step.Bootstrap))
 	for _, b := range step.Bootstrap {
-		b.Step, b.From = step.Name, dependency.Bootstrap
+		b.Step = step.Name
+		b.From = dependency.Bootstrap
 		if field(b) == fieldSchemas {
 			b.Reference = guessCRD(b.Subject)
 		}

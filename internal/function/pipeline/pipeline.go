@@ -89,7 +89,8 @@ func Run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 
 func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observed *fnv1.State, fetcher Fetcher) (Output, error) {
 	out := Output{Secrets: &redact.Redactor{}}
-	desired, pipelineContext := &fnv1.State{}, &structpb.Struct{}
+	desired := &fnv1.State{}
+	pipelineContext := &structpb.Struct{}
 	for _, step := range steps {
 		if pkgv1.IsDigestID(step.FunctionRef.Name) {
 			return out, fmt.Errorf("pipeline: step %q: functionRef must name a Function: to call an image, set the step's function instead", step.Step)
@@ -118,7 +119,8 @@ func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 		if err := out.addResults(step.Step, result.Response); err != nil {
 			return out, err
 		}
-		desired, pipelineContext = cmp.Or(result.Response.GetDesired(), &fnv1.State{}), result.Response.GetContext()
+		desired = cmp.Or(result.Response.GetDesired(), &fnv1.State{})
+		pipelineContext = result.Response.GetContext()
 	}
 	if err := validateDesired(desired); err != nil {
 		return out, fmt.Errorf("pipeline: %w", err)
@@ -128,7 +130,10 @@ func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 }
 
 func (o *Output) expireBy(t time.Time) {
-	if !t.IsZero() && (o.Expires.IsZero() || t.Before(o.Expires)) {
+	if t.IsZero() {
+		return
+	}
+	if o.Expires.IsZero() || t.Before(o.Expires) {
 		o.Expires = t
 	}
 }
@@ -162,7 +167,8 @@ func bootstrapOf(step v1.PipelineStep) []dependency.Requirement {
 			ref.Labels = s.MatchLabels
 		}
 		r := dependency.Requirement{Step: step.Step, Name: s.RequirementName, From: dependency.Bootstrap}
-		if r.MatchesNothing = s.Name != nil && *s.Name == ""; !r.MatchesNothing {
+		r.MatchesNothing = s.Name != nil && *s.Name == ""
+		if !r.MatchesNothing {
 			r.Reference = ref
 		}
 		out = append(out, r)

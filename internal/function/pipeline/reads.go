@@ -61,7 +61,8 @@ func (r *readCache) fetch(ctx context.Context, wanted []dependency.Requirement) 
 	// Start the watches concurrently, because each may take a second to sync.
 	var recording sync.WaitGroup
 	for i, want := range wanted {
-		if items[i], known[i] = r.find(want); known[i] {
+		items[i], known[i] = r.find(want)
+		if known[i] {
 			continue
 		}
 		recording.Go(func() {
@@ -184,7 +185,8 @@ func (r *readCache) readConfined(ctx context.Context, it *item, from ConfinedRea
 }
 
 func (r *readCache) remember(key string, found *Resources) {
-	r.resources[key], r.inputs = found, append(r.inputs, dependency.NewInput(key))
+	r.resources[key] = found
+	r.inputs = append(r.inputs, dependency.NewInput(key))
 }
 
 func (r *readCache) readResources(ctx context.Context, ref dependency.Reference, from Reader) (*Resources, error) {

@@ -43,10 +43,13 @@ func JoinResources(objects []*Resources) *Resources {
 	for _, obj := range objects {
 		size += obj.Size()
 	}
+	encoded := make([]byte, 0, size)
+	digests := make([]byte, 0, 1+len(objects)*sha256.Size)
 	// No message starts with a zero byte, so a list never has the digest of an object.
-	encoded, digests := make([]byte, 0, size), append(make([]byte, 0, 1+len(objects)*sha256.Size), 0)
+	digests = append(digests, 0)
 	for _, obj := range objects {
-		encoded, digests = append(encoded, obj.encoded...), append(digests, obj.digest[:]...)
+		encoded = append(encoded, obj.encoded...)
+		digests = append(digests, obj.digest[:]...)
 	}
 	return &Resources{encoded: encoded, digest: sha256.Sum256(digests)}
 }

@@ -65,7 +65,8 @@ func (e *evaluation) newSeedHint(history []*iteration, final outcome) *SeedHint 
 		if err != nil {
 			return nil
 		}
-		hint.basis, hint.basisTag = map[slot]bool{}, req.Tag()
+		hint.basis = map[slot]bool{}
+		hint.basisTag = req.Tag()
 		for _, it := range basis {
 			hint.basis[slotOf(it.requirement)] = true
 		}
@@ -109,8 +110,11 @@ func (e *evaluation) runSeeded(ctx context.Context, hint *SeedHint) (*StepResult
 	if err != nil && isUnavailable(ctx, err) {
 		return nil, err
 	}
-	if err == nil && got.invalid == nil && !got.isFatal && digestOf(got.requested) == hint.seeds &&
-		(hint.writesContext || sameContext(got.message.GetContext(), seeded.context)) {
+	succeeded := err == nil && got.invalid == nil && !got.isFatal
+	if !succeeded || digestOf(got.requested) != hint.seeds {
+		return nil, nil
+	}
+	if hint.writesContext || sameContext(got.message.GetContext(), seeded.context) {
 		return e.result(got, seeded.requirements(), hint), nil
 	}
 	return nil, nil

@@ -130,7 +130,8 @@ func (e *evaluation) runUnseeded(ctx context.Context) (*StepResult, error) {
 	var difference string
 	current := e.first
 	for range MaxCalls {
-		history, sent = append(history, current), append(sent, requirementsOf(current.requested)...)
+		history = append(history, current)
+		sent = append(sent, requirementsOf(current.requested)...)
 		got, err := e.iterate(ctx, current)
 		if err != nil {
 			return nil, err

@@ -41,7 +41,8 @@ func (p PreviewRunner) Run(ctx context.Context, step Step) (*pipeline.StepResult
 		return nil, fmt.Errorf("step %q: %w", step.Name, err)
 	}
 	if previous := p.runner.peekHint(step); previous != nil && previous.function == fn.functionVersion {
-		step.Hint, step.Seeds = previous.hint, step.From.Requirements(step.Name)
+		step.Hint = previous.hint
+		step.Seeds = step.From.Requirements(step.Name)
 	}
 	return pipeline.Evaluator{Caller: p.caller, Schemas: p.runner.config.Schemas}.RunStep(ctx, step.Step)
 }

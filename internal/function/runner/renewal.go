@@ -34,14 +34,16 @@ func (r *Runner) countRenewal(step Step, fn installation, resp response) {
 	var previous callSummary
 	r.mu.Lock()
 	if known := r.xrs[step.UID].step(step.Name); known != nil {
-		previous, known.lastCall = known.lastCall, current
+		previous = known.lastCall
+		known.lastCall = current
 	}
 	r.mu.Unlock()
 
 	if previous.request != current.request || previous.expires.IsZero() || r.config.Clock.Now().Before(previous.expires) {
 		return
 	}
-	if metrics := r.config.Metrics.Cache(step.Function); previous.response == current.response {
+	metrics := r.config.Metrics.Cache(step.Function)
+	if previous.response == current.response {
 		metrics.ExpiredSame.Inc()
 	} else {
 		metrics.ExpiredDifferent.Inc()
@@ -61,7 +63,8 @@ func fingerprint(encoded []byte, message protoreflect.MessageDescriptor) uint64 
 			break // Not reached for a message that was decoded.
 		}
 		field := fields.ByNumber(number) // nil if the field is unknown
-		if position++; number != previous || field == nil || !field.IsList() {
+		position++
+		if number != previous || field == nil || !field.IsList() {
 			position = 0
 		}
 		var value uint64
@@ -72,7 +75,8 @@ func fingerprint(encoded []byte, message protoreflect.MessageDescriptor) uint64 
 			value = maphash.Bytes(fingerprintSeed, encoded[:size])
 		}
 		sum += maphash.Comparable(fingerprintSeed, [...]uint64{uint64(number), position, value})
-		encoded, previous = encoded[size:], number
+		encoded = encoded[size:]
+		previous = number
 	}
 	return sum
 }

@@ -123,7 +123,8 @@ func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipel
 		return nil, fmt.Errorf("step %q: %w", step.Name, err)
 	}
 	if previous != nil && previous.function == fn.functionVersion {
-		step.Hint, step.Seeds = previous.hint, step.From.Requirements(step.Name)
+		step.Hint = previous.hint
+		step.Seeds = step.From.Requirements(step.Name)
 	}
 
 	caller := &cachingCaller{config: &r.config, step: step, key: key, fn: fn, counts: counts}
