@@ -58,10 +58,12 @@ func fold(text string) string { return strings.ReplaceAll(text, "+", " ") }
 
 // add searches the view, at the latest in the next call of flush.
 func (x *index) add(v view) {
-	for from, last := 0, len(v.text)-minValue; from <= last; {
+	last := len(v.text) - minValue
+	for from := 0; from <= last; {
 		to := min(last+1, from+maxIndexed-x.size)
 		x.sections = append(x.sections, section{v, from, to, fold(v.text[from:min(len(v.text), to+minFragment)])})
-		if x.size += to - from; x.size == maxIndexed {
+		x.size += to - from
+		if x.size == maxIndexed {
 			x.flush()
 		}
 		from = to
@@ -70,7 +72,8 @@ func (x *index) add(v view) {
 
 // flush reports the matches to their views, and empties the index.
 func (x *index) flush() {
-	x.seeds, x.parts = make(map[string]bool, x.size), make(map[string]role, x.size)
+	x.seeds = make(map[string]bool, x.size)
+	x.parts = make(map[string]role, x.size)
 	for _, s := range x.sections {
 		for at := 0; at+minValue <= len(s.folded); at++ {
 			x.seeds[s.folded[at:at+minValue]] = false
@@ -86,7 +89,8 @@ func (x *index) flush() {
 	for _, s := range x.sections {
 		x.report(s)
 	}
-	x.sections, x.size = nil, 0
+	x.sections = nil
+	x.size = 0
 }
 
 func (x *index) hasSeed(text string) bool {
@@ -152,15 +156,21 @@ func (v view) isSecret(start, end int, r role) bool {
 		return strings.TrimSpace(part) != "" // indentation
 	case v.isCut(start, end, r) && !isCommon(part):
 		return true
+	case r&prefix == 0:
+		return false
+	case len(part) >= minWordPrefix:
+		return true
 	}
-	return r&prefix != 0 && (len(part) >= minWordPrefix || len(part) >= minPrefix && !words.MatchString(part))
+	return len(part) >= minPrefix && !words.MatchString(part)
 }
 
 // isCut reports whether an ellipsis stands for the rest of the value. Within an encoded token it
 // would not be visible, and no word can be mistaken for a value.
 func (v view) isCut(start, end int, r role) bool {
 	for _, ellipsis := range []string{"...", "…"} {
-		if r&prefix != 0 && strings.HasPrefix(v.text[end:], ellipsis) || r&suffix != 0 && strings.HasSuffix(v.text[:start], ellipsis) {
+		endIsCut := r&prefix != 0 && strings.HasPrefix(v.text[end:], ellipsis)
+		startIsCut := r&suffix != 0 && strings.HasSuffix(v.text[:start], ellipsis)
+		if endIsCut || startIsCut {
 			return true
 		}
 	}

@@ -31,7 +31,9 @@ const (
 
 // refine recognizes Secrets by their kind, at any depth, even if they lack an apiVersion.
 func (at position) refine(object map[string]any) position {
-	if version, _ := object["apiVersion"].(string); at != exposed || version != "v1" && version != "" {
+	version, _ := object["apiVersion"].(string)
+	mayBeCoreKind := version == "v1" || version == ""
+	if at != exposed || !mayBeCoreKind {
 		return at
 	}
 	switch object["kind"] {
@@ -45,12 +47,14 @@ func (at position) refine(object map[string]any) position {
 
 // child returns the position of a field of the map at this position.
 func (at position) child(key string) position {
+	isData := key == "data" || key == "stringData"
 	switch {
 	case at == entries:
 		return hidden
-	// Several tools store a copy of a Secret in its annotations.
-	case at == secret && (key == "data" || key == "stringData"), at == secretMetadata && key == "annotations":
+	case at == secret && isData:
 		return entries
+	case at == secretMetadata && key == "annotations":
+		return entries // Several tools store a copy of a Secret in its annotations.
 	case at == secret && key == "metadata":
 		return secretMetadata
 	case at == secretList && key == "items":
@@ -81,7 +85,7 @@ func appendValues(values []Value, value any, at position) []Value {
 	return values
 }
 
-// appendEntries takes a value that should be in base64, but is not, as it is.
+// appendEntries appends the values of a Secret's data or stringData. It keeps invalid base64 as it is.
 func appendEntries(values []Value, data any, encoded bool) []Value {
 	byKey, _ := data.(map[string]any)
 	for key, value := range byKey {

@@ -60,12 +60,14 @@ func (r *Redactor) findPrivate(texts map[string]string) map[string][]bool {
 
 // reveal clears each run of secret bytes that one of the public texts contains.
 func reveal(text string, secret []bool, public []string) {
-	for start, end := 0, 0; start < len(text); start = end + 1 {
-		for end = start; end < len(text) && secret[end]; {
+	for start := 0; start < len(text); {
+		end := start
+		for end < len(text) && secret[end] {
 			end++
 		}
 		if slices.ContainsFunc(public, func(p string) bool { return strings.Contains(p, text[start:end]) }) {
 			clear(secret[start:end])
 		}
+		start = end + 1
 	}
 }

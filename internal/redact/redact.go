@@ -112,8 +112,10 @@ func (r *Redactor) load() []string {
 	for ; r.loaded < len(r.sources); r.loaded++ {
 		for _, value := range r.sources[r.loaded].Values() {
 			text := string(bytes.TrimSpace(value.Data))
+			if len(text) < minValue {
+				continue
+			}
 			switch {
-			case len(text) < minValue:
 			case credentialKey.MatchString(value.Key):
 				text = fold(text)
 				r.values.Insert(text)
@@ -163,7 +165,8 @@ func find(texts map[string]string, values []string) map[string][]bool {
 	if len(values) == 0 {
 		return nil
 	}
-	found, x := map[string][]bool{}, &index{values: values}
+	found := map[string][]bool{}
+	x := &index{values: values}
 	for text := range texts {
 		var secret []bool
 		view{text: text, hide: func(start, end int) {
@@ -184,7 +187,8 @@ func find(texts map[string]string, values []string) map[string][]bool {
 // function observes and returns again could grow in every reconcile.
 func replace(text string, secret []bool) string {
 	var out strings.Builder
-	hiding, markerEnd := false, 0
+	hiding := false
+	markerEnd := 0
 	for i := range len(text) {
 		if strings.HasPrefix(text[i:], Marker) {
 			markerEnd = i + len(Marker)
@@ -259,8 +263,14 @@ func (e *redactedError) Unwrap() error { return e.cause }
 func Quotes(text string, values []Value) bool {
 	r := &Redactor{}
 	r.Add(values...)
-	return r.Text(text) != text || slices.ContainsFunc(values, func(v Value) bool {
-		return len(v.Data) > 0 && (strings.Contains(text, string(v.Data)) || strings.Contains(text, base64.StdEncoding.EncodeToString(v.Data)))
+	if r.Text(text) != text {
+		return true
+	}
+	return slices.ContainsFunc(values, func(v Value) bool {
+		if len(v.Data) == 0 {
+			return false
+		}
+		return strings.Contains(text, string(v.Data)) || strings.Contains(text, base64.StdEncoding.EncodeToString(v.Data))
 	})
 }
 
@@ -293,7 +303,8 @@ func mapStrings(value any, redact func(string) string) any {
 		}
 		return out
 	case map[string]any:
-		out, uses := make(map[string]any, len(v)), map[string]int{}
+		out := make(map[string]any, len(v))
+		uses := map[string]int{}
 		for _, key := range slices.Sorted(maps.Keys(v)) {
 			name := key
 			if redacted := redact(key); redacted != key {

@@ -28,8 +28,11 @@ type view struct {
 // visit yields the view itself and each way to decode it.
 func (v view) visit(depth int, yield func(view)) {
 	yield(v)
+	if depth == 0 {
+		return
+	}
 	// Most tokens decode to noise, which has no further layers.
-	if depth == 0 || v.encoded && len(strings.ToValidUTF8(v.text, "")) < len(v.text)*3/4 {
+	if v.encoded && len(strings.ToValidUTF8(v.text, "")) < len(v.text)*3/4 {
 		return
 	}
 	for _, e := range escapings {
@@ -108,12 +111,14 @@ func (v view) unescape(e escaping) view {
 	var text strings.Builder
 	offsets := make([]int, 0, len(v.text)+1) // of each byte of the result, and of its end
 	for i := 0; i < len(v.text); {
-		decoded, size := "", 0
+		decoded := ""
+		size := 0
 		if v.text[i] == e.start {
 			decoded, size = e.decode(v.text[i:])
 		}
 		if size == 0 {
-			decoded, size = v.text[i:i+1], 1
+			decoded = v.text[i : i+1]
+			size = 1
 		}
 		text.WriteString(decoded)
 		for range len(decoded) {
