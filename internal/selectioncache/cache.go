@@ -137,7 +137,8 @@ func (s *Cache) mayCache(kind schema.GroupVersionKind) bool {
 // join builds a list, and encodes only the objects that are not cached.
 func (s *Cache) join(kind schema.GroupVersionKind, entries []*store.Entry) (selection, error) {
 	entries = store.SortEntries(slices.Clone(entries))
-	sources, objects := make([]uint64, len(entries)), make([]*pipeline.Resources, len(entries))
+	sources := make([]uint64, len(entries))
+	objects := make([]*pipeline.Resources, len(entries))
 	for i, entry := range entries {
 		object, err := s.load(typeObject, selectionKey{kind: kind, object: entry.Key()}, entries[i:i+1], func() (selection, error) {
 			encoded, err := pipeline.EncodeResource(entry.Object())
@@ -149,7 +150,8 @@ func (s *Cache) join(kind schema.GroupVersionKind, entries []*store.Entry) (sele
 		if err != nil {
 			return selection{}, err
 		}
-		sources[i], objects[i] = entry.ID(), object.resources
+		sources[i] = entry.ID()
+		objects[i] = object.resources
 	}
 	slices.Sort(sources)
 	list := pipeline.JoinResources(objects)

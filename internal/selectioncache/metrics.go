@@ -10,8 +10,11 @@ import (
 
 // Label values of Metrics.lookups.
 const (
-	typeObject, typeList, typeComposed = "object", "list", "composed"
-	resultHit, resultMiss              = "hit", "miss"
+	typeObject   = "object"
+	typeList     = "list"
+	typeComposed = "composed"
+	resultHit    = "hit"
+	resultMiss   = "miss"
 )
 
 // Metrics holds the metrics of Cache.
