@@ -50,7 +50,8 @@ func Run(ctx context.Context, args []string, streams genericiooptions.IOStreams)
 	}
 	code := cli.ExitFailure
 	if exit, ok := errors.AsType[*cli.ExitError](err); ok {
-		code, err = exit.Code, exit.Err
+		code = exit.Code
+		err = exit.Err
 	}
 	if err != nil {
 		fmt.Fprintln(streams.ErrOut, "error:", err)
@@ -75,7 +76,8 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 	global := root.PersistentFlags()
 	global.Bool("verbose", false, "Ignored, because the plugin has no debug log.")
 	global.String("config", "", "Ignored, because the plugin has no configuration file.")
-	global.Lookup("verbose").Hidden, global.Lookup("config").Hidden = true, true
+	global.Lookup("verbose").Hidden = true
+	global.Lookup("config").Hidden = true
 	root.AddCommand(
 		diff.NewCommand(o),
 		trace.NewCommand(o),
@@ -89,7 +91,8 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 		newVersionCommand(o),
 	)
 	// Crossplane's CLI has "resource trace", and formerly had "beta trace".
-	resource, beta := &cobra.Command{Use: "resource", Hidden: true}, &cobra.Command{Use: "beta", Hidden: true}
+	resource := &cobra.Command{Use: "resource", Hidden: true}
+	beta := &cobra.Command{Use: "beta", Hidden: true}
 	resource.AddCommand(trace.NewCommand(o))
 	beta.AddCommand(trace.NewCommand(o))
 	root.AddCommand(resource, beta)

@@ -30,7 +30,8 @@ func (g *Graph) AddNode(key any, lines ...string) int {
 		return id
 	}
 	if g.ids == nil {
-		g.ids, g.hasEdges = map[any]int{}, map[Edge]bool{}
+		g.ids = map[any]int{}
+		g.hasEdges = map[Edge]bool{}
 	}
 	printable := make([]string, len(lines))
 	for i, line := range lines {

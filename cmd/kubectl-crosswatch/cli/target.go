@@ -122,7 +122,8 @@ func splitTarget(args []string) (typeName, name string, err error) {
 		return "", "", errors.New("specify an object as TYPE/NAME")
 	}
 	typeName, name, named := strings.Cut(strings.Join(args, "/"), "/")
-	if typeName == "" || (named && name == "") || strings.Contains(name, "/") {
+	endsWithSlash := named && name == ""
+	if typeName == "" || endsWithSlash || strings.Contains(name, "/") {
 		return "", "", fmt.Errorf("invalid object %q: use TYPE/NAME or TYPE NAME, and -n for the namespace", strings.Join(args, " "))
 	}
 	return typeName, name, nil

@@ -67,7 +67,8 @@ set. The output includes only objects that you may list.`,
 				return err
 			}
 			_, err = o.GetMetadata(cmd.Context(), target)
-			if c.notFound = apierrors.IsNotFound(err); err != nil && !c.notFound {
+			c.notFound = apierrors.IsNotFound(err)
+			if err != nil && !c.notFound {
 				return err
 			}
 			c.spec.Object = target.Reference()
@@ -115,7 +116,8 @@ func isUsedIndirectly(r *result) bool {
 	ref := r.Object
 	if ref.GroupVersionKind().Group == pkgv1.GroupVersion.Group {
 		// The query covers the FunctionRevisions that steps name by digest.
-		return ref.Kind != pkgv1.KindFunction && (ref.Kind != pkgv1.KindFunctionRevision || len(r.Items) == 0)
+		isCoveredRevision := ref.Kind == pkgv1.KindFunctionRevision && len(r.Items) > 0
+		return ref.Kind != pkgv1.KindFunction && !isCoveredRevision
 	}
 	return ref.Kind == "CustomResourceDefinition" || ref.Kind == "ManagedResourceDefinition"
 }
@@ -138,7 +140,8 @@ func (c *command) fetch(ctx context.Context, client querier) (*result, error) {
 		}
 		r.Items = append(r.Items, page.Items...)
 		r.MergeIncomplete(page.Page)
-		if spec.Continue = page.Continue; spec.Continue == "" {
+		spec.Continue = page.Continue
+		if spec.Continue == "" {
 			return r, nil
 		}
 	}

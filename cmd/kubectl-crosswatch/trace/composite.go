@@ -64,8 +64,10 @@ func (b *builder) childReferences(n *node) []queryv1alpha1.ObjectReference {
 // hasPipeline reports whether the object is an XR that has selected a Composition. A namespaced
 // object with the legacy field is a claim.
 func (n *node) hasPipeline() bool {
-	return xr.New(n.Object, false).CompositionRef() != "" ||
-		(n.Object.GetNamespace() == "" && xr.New(n.Object, true).CompositionRef() != "")
+	if xr.New(n.Object, false).CompositionRef() != "" {
+		return true
+	}
+	return n.Object.GetNamespace() == "" && xr.New(n.Object, true).CompositionRef() != ""
 }
 
 func (b *builder) addRequirements(ctx context.Context, n *node) {
@@ -130,7 +132,8 @@ func (b *builder) addDelay(ctx context.Context, n *node) {
 		return
 	}
 	var governed bool
-	if n.Rollout, governed = b.delays.Of(ctx, n.Object); governed {
+	n.Rollout, governed = b.delays.Of(ctx, n.Object)
+	if governed {
 		b.reader.markSelected(collection{resource: rollout.Policies}) // for --watch
 	}
 }

@@ -44,7 +44,8 @@ func (b *builder) readRules(ctx context.Context) *protect.Rules {
 func (b *builder) mark(ctx context.Context, parent *node, children []*node) {
 	holds := slices.Concat(parent.inherited, xr.New(parent.Object, false).Holds())
 	for _, n := range children {
-		n.inherited, n.Held = holds, heldIn(holds, xr.IDOf(n.Object))
+		n.inherited = holds
+		n.Held = heldIn(holds, xr.IDOf(n.Object))
 		n.Protected = n.Held != nil && n.Held.Reason == xr.HoldProtected
 		if name := n.field("metadata", "annotations", v1.AnnotationCompositionResourceName); name != "" && !n.Protected {
 			b.rulesOnce.Do(func() { b.rules = b.readRules(ctx) })
@@ -67,7 +68,9 @@ func heldIn(holds []xr.Hold, id xr.ObjectID) *held {
 		for _, r := range h.Resources {
 			// An object that the user cannot read has no UID.
 			named := id
-			if named.UID = r.UID; r.UID == id.UID || id.UID == "" && named == r.ObjectID {
+			named.UID = r.UID
+			matchesByName := id.UID == "" && named == r.ObjectID
+			if r.UID == id.UID || matchesByName {
 				return &held{ID: h.ID, Reason: r.Reason, Effect: r.Effect}
 			}
 		}
@@ -85,7 +88,8 @@ func (n *node) deletions() []xr.Deletion {
 		}
 	}
 	return slices.DeleteFunc(xr.New(n.Object, false).Records().Deletions, func(d xr.Deletion) bool {
-		return d.State == xr.DeletionAwaitsPrune || d.State == xr.DeletionDone && time.Since(d.DueAt.Time) > maxDoneAge || below.Has(d.ObjectID)
+		doneLongAgo := d.State == xr.DeletionDone && time.Since(d.DueAt.Time) > maxDoneAge
+		return d.State == xr.DeletionAwaitsPrune || doneLongAgo || below.Has(d.ObjectID)
 	})
 }
 

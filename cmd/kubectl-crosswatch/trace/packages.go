@@ -49,7 +49,8 @@ func (b *builder) readRevisions(ctx context.Context, pkg *node, kind *pkgv1.Pack
 		if isActive {
 			active = append(active, object.GetName())
 		}
-		if b.revisions == showAll || (b.revisions == showActive && isActive) {
+		shownAsActive := b.revisions == showActive && isActive
+		if b.revisions == showAll || shownAsActive {
 			shown = append(shown, revision)
 		}
 	}

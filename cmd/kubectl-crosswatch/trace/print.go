@@ -40,9 +40,11 @@ func (c *command) printTable(w io.Writer, roots []*node) error {
 	if len(roots) == 0 {
 		return nil
 	}
-	header, cells := []string{"NAME", "RESOURCE", "SYNCED", "READY", "STATUS"}, resourceCells
+	header := []string{"NAME", "RESOURCE", "SYNCED", "READY", "STATUS"}
+	cells := resourceCells
 	if c.tracesPackages() {
-		header, cells = []string{"NAME", "PACKAGE", "VERSION", "INSTALLED", "HEALTHY", "STATE", "STATUS"}, packageCells
+		header = []string{"NAME", "PACKAGE", "VERSION", "INSTALLED", "HEALTHY", "STATE", "STATUS"}
+		cells = packageCells
 	}
 	rows := append(make([][]string, 0, 1+len(roots)), header)
 	for _, root := range roots {

@@ -73,7 +73,8 @@ func (c *command) forEachTarget(ctx context.Context, f func(i int)) {
 // readRoots fails only if no target can be read, because a tenant can usually list only some types
 // of a category.
 func (b *builder) readRoots(ctx context.Context) ([]*unstructured.Unstructured, error) {
-	objects, errs := make([][]*unstructured.Unstructured, len(b.targets)), make([]error, len(b.targets))
+	objects := make([][]*unstructured.Unstructured, len(b.targets))
+	errs := make([]error, len(b.targets))
 	b.forEachTarget(ctx, func(i int) { objects[i], errs[i] = b.readTarget(ctx, b.targets[i]) })
 	if !slices.Contains(errs, nil) {
 		return nil, errs[0]
@@ -81,7 +82,9 @@ func (b *builder) readRoots(ctx context.Context) ([]*unstructured.Unstructured, 
 	for _, err := range errs {
 		if err != nil {
 			b.warn(err.Error())
-			b.retry.CompareAndSwap(false, retriable(err))
+			if retriable(err) {
+				b.retry.Store(true)
+			}
 		}
 	}
 	return slices.Concat(objects...), nil
@@ -104,7 +107,8 @@ func (c *command) readTarget(ctx context.Context, target cli.Target) ([]*unstruc
 
 // emptyMessage reports that the targets have no objects.
 func (c *command) emptyMessage() string {
-	resources, namespace := "resources", ""
+	resources := "resources"
+	namespace := ""
 	if len(c.targets) == 1 {
 		resources = c.targets[0].Resource.Resource
 	}

@@ -44,7 +44,8 @@ func failing(c commonv1.Condition) bool { return c.Type != "" && c.Status != cor
 // while it fails. Conditions that report progress, such as Reconciling, are not failures.
 func (n *node) failure() string {
 	first, second := n.health()
-	healthy, stalled := n.condition(commonv1.TypeHealthy), n.condition(commonv1.TypeStalled)
+	healthy := n.condition(commonv1.TypeHealthy)
+	stalled := n.condition(commonv1.TypeStalled)
 	switch {
 	case first.Status == corev1.ConditionFalse:
 		return formatStatus(first.Reason, first.Message)

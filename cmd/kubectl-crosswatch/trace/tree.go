@@ -121,11 +121,13 @@ func (b *builder) expand(ctx context.Context, n *node, ancestors []cli.ObjectKey
 	}
 	for _, child := range children {
 		dependency := b.tracesPackages() && pkgv1.PackageKindNamed(child.Object.GetKind()) != nil
+		repeatsSubtree := dependency && b.dependencies == showAll
 		switch {
 		case child.Error != "":
+			// An object that could not be read is shown without children.
 		case slices.Contains(ancestors, child.key()):
 			child.Error = cycleMessage
-		case !seen[child.key()], dependency && b.dependencies == showAll:
+		case !seen[child.key()] || repeatsSubtree:
 			b.expand(ctx, child, ancestors, seen)
 		case dependency:
 			continue

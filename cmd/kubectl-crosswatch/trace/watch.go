@@ -113,7 +113,8 @@ func (w *watcher) wait(ctx context.Context, retry bool) (event bool) {
 			w.Warnf("%v", err)
 		case <-w.changed:
 			if !event {
-				event, timeout = true, time.After(debounceDelay)
+				event = true
+				timeout = time.After(debounceDelay)
 			}
 		}
 	}
