@@ -7,6 +7,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // The operator cannot reorder the calls that a function has received. The gate therefore keeps bulk
@@ -17,6 +19,9 @@ const (
 	minBulkLimit = 2
 	// maxSlowdown is the factor by which bulk calls may raise a function's latency.
 	maxSlowdown = 2
+	// roundsAtLimit is the interval between two measurements of the unloaded latency. A round has as
+	// many calls as the limit.
+	roundsAtLimit = 12
 )
 
 // A capacity estimates how many concurrent calls raise a function's latency by maxSlowdown. A function
@@ -28,7 +33,13 @@ type capacity struct {
 	limit int
 	// recent is the average latency of all calls, and unloaded of those that ran almost alone.
 	recent, unloaded time.Duration
+	// atLimit counts the calls that reached the limit since unloaded was measured.
+	atLimit int
 }
+
+// isMeasuring reports whether only minBulkLimit calls should run, for up to two rounds. At the limit,
+// a saturated function looks like one whose calls have become slower by maxSlowdown.
+func (c *capacity) isMeasuring() bool { return c.atLimit >= roundsAtLimit*c.limit }
 
 // observe records a response, with the number of calls in flight when its call started and ended.
 func (c *capacity) observe(latency time.Duration, atStart, atEnd int) {
@@ -37,9 +48,14 @@ func (c *capacity) observe(latency time.Duration, atStart, atEnd int) {
 		c.recent = latency
 		c.unloaded = latency
 	}
-	c.recent += (latency - c.recent) / 8
+	bounded := min(latency, 8*c.recent) // One outlier must not lower the limit.
+	c.recent += (bounded - c.recent) / 8
+	if atStart >= c.limit || c.isMeasuring() {
+		c.atLimit = (c.atLimit + 1) % ((roundsAtLimit + 2) * c.limit)
+	}
 	if max(atStart, atEnd) <= minBulkLimit {
 		c.unloaded += (latency - c.unloaded) / 4
+		c.atLimit = 0
 	}
 
 	// A saturated function's latency is proportional to the number of calls in flight.
@@ -62,16 +78,16 @@ type bulkCall struct {
 }
 
 // awaitTurn blocks until the function has capacity for a bulk call. It also returns if the function
-// stops responding, which tryAcquire handles, and leaves the call half of its time. The caller must
+// stops responding, which tryAcquire handles, and before the call could time out. The caller must
 // pass the result to endTurnLocked.
 func (g *gate) awaitTurn(ctx context.Context, origin Origin) *bulkCall {
-	ctx, cancel := context.WithTimeout(ctx, g.deadline/2)
-	defer cancel()
 	arrived := time.Now()
 	call := &bulkCall{origin: origin, turn: make(chan struct{})}
 
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, g.deadline/2-g.capacity.recent)
+	defer cancel()
 	g.bulkWaiting = append(g.bulkWaiting, call)
 	g.grantTurnsLocked()
 	for call.since.IsZero() {
@@ -115,28 +131,54 @@ func (g *gate) grantTurnsLocked() {
 
 // nextTurnLocked returns a waiting call that may start, or nil.
 func (g *gate) nextTurnLocked() *bulkCall {
-	for _, call := range g.bulkWaiting {
-		// The calls of a very slow function must not occupy workers by waiting; see slowLimit.
-		if !call.origin.isBulk() || g.capacity.unloaded > slowLatency {
-			return call
-		}
-	}
-	if len(g.bulkWaiting) == 0 || len(g.bulkRunning) >= g.bulkLimitLocked() {
+	if len(g.bulkWaiting) == 0 {
 		return nil
 	}
+	// Waiting for a very slow or hung function would occupy workers. tryAcquire rejects such calls.
+	if g.capacity.unloaded > slowLatency || len(g.inFlight)-g.concurrencyLocked() >= g.limit {
+		return g.bulkWaiting[0]
+	}
+
+	limit := g.bulkLimitLocked()
+	tenants := sets.New[string]()
+	for _, call := range g.bulkRunning {
+		tenants.Insert(call.origin.Tenant)
+	}
+	// For a tenant without a turn, each other tenant counts once, so that none can take all turns.
+	fitsAnotherTenant := tenants.Len() < max(limit, minBulkLimit)
 	for _, call := range g.bulkWaiting {
-		sameTenant := func(c *bulkCall) bool { return c.origin.Tenant == call.origin.Tenant }
-		if !slices.ContainsFunc(g.bulkRunning, sameTenant) {
+		if !call.origin.isBulk() {
+			return call
+		}
+		if fitsAnotherTenant && !tenants.Has(call.origin.Tenant) {
 			return call
 		}
 	}
-	return g.bulkWaiting[0]
+	if len(g.bulkRunning) < limit {
+		return g.bulkWaiting[0]
+	}
+	return nil
+}
+
+// concurrencyLocked returns the number of calls in flight that are not overdue.
+func (g *gate) concurrencyLocked() int {
+	now := time.Now()
+	overdueAfter := g.overdueAfter(now)
+	for i, p := range g.inFlight {
+		if now.Sub(p.startTime) < overdueAfter {
+			return len(g.inFlight) - i
+		}
+	}
+	return 0
 }
 
 // bulkLimitLocked returns the capacity that other calls leave. It is at least one, so that bulk work
 // finishes while users keep editing.
 func (g *gate) bulkLimitLocked() int {
 	limit := g.capacity.limit
+	if g.capacity.isMeasuring() {
+		limit = minBulkLimit
+	}
 	for _, p := range g.inFlight {
 		if p.bulk == nil && time.Since(p.startTime) < g.bulkPatience() {
 			limit--

@@ -118,6 +118,9 @@ func TestBulkCallsKeepTheThroughputOfAFunction(t *testing.T) {
 					f := newLoadedFunction(t, slots)
 					// The first fan-out has to find the function's capacity.
 					bounds := []float64{1.3, 1.1}
+					if slots == 8 {
+						bounds[1] = 1.25 // Slots are idle while the gate measures the unloaded latency.
+					}
 					if name == "Mixed" {
 						bounds = []float64{2.5, 2} // A run of quick calls can lower the limit for a while.
 					}
@@ -139,6 +142,18 @@ func TestBulkLimitRecoversWhenTheNetworkBecomesSlower(t *testing.T) {
 		f := newLoadedFunction(t, 1000)
 		f.fanOut(bulkOrigin(""), fixedCost(10*time.Millisecond))
 		t.Logf("The fan-out took %s", f.fanOut(bulkOrigin(""), fixedCost(500*time.Millisecond)))
+		if limit := f.gate.capacity.limit; limit < fanOutWorkers {
+			t.Errorf("the limit is %d, want at least %d", limit, fanOutWorkers)
+		}
+	})
+}
+
+func TestBulkLimitTellsSlowerCallsFromSaturation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const before = 100 * time.Millisecond
+		f := newLoadedFunction(t, 1000)
+		f.gate.capacity = capacity{limit: 4, recent: before, unloaded: before}
+		f.fanOut(bulkOrigin(""), fixedCost(maxSlowdown*before))
 		if limit := f.gate.capacity.limit; limit < fanOutWorkers {
 			t.Errorf("the limit is %d, want at least %d", limit, fanOutWorkers)
 		}
@@ -174,6 +189,23 @@ func TestBulkCallsDoNotWaitForAHungFunction(t *testing.T) {
 		d.expect(t, "at first", minBulkLimit, 0)
 		<-time.After(2 * minOverdueAfter)
 		d.expect(t, "overdue, with one probe", testLimit+1, 40-testLimit-1)
+		for range 10 {
+			d.callFrom(t, bulkOrigin(""), testDeadline, timeoutError())
+		}
+		d.expect(t, "during the probe", testLimit+1, 10-testLimit/2+40-testLimit-1)
+		d.calls.Wait()
+	})
+}
+
+func TestOneTenantCannotTakeAllTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		for range 10 {
+			d.callFrom(t, bulkOrigin("busy"), time.Second/2, nil)
+		}
+		d.expect(t, "for one tenant", minBulkLimit, 0)
+		d.callFrom(t, bulkOrigin("quiet"), time.Millisecond, nil)
+		d.expect(t, "with another tenant", minBulkLimit+1, 0)
 		d.calls.Wait()
 	})
 }

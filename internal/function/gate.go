@@ -143,7 +143,7 @@ func (g *gate) tryAcquire(origin Origin, bulk *bulkCall, arrived time.Time) (p *
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := time.Now()
-	p = &permit{origin: origin, startTime: now, concurrency: len(g.inFlight) + 1, bulk: bulk}
+	p = &permit{origin: origin, startTime: now, concurrency: g.concurrencyLocked() + 1, bulk: bulk}
 	if len(g.inFlight) >= g.limit {
 		overdueAfter := g.overdueAfter(now)
 		age := now.Sub(g.inFlight[g.limit-1].startTime) // limit calls have lasted this long
@@ -259,7 +259,9 @@ func (g *gate) release(p *permit, result *callError) {
 		g.credit = min(g.credit+1, 2*g.limit)
 		g.lastErr = nil
 		g.lastResponseAt = time.Now()
-		g.capacity.observe(time.Since(p.startTime), p.concurrency, len(g.inFlight)+1)
+		if result == nil {
+			g.capacity.observe(time.Since(p.startTime), p.concurrency, g.concurrencyLocked()+1)
+		}
 		delete(g.failures, p.origin.XR)
 		if len(g.inFlight) == 0 {
 			clear(g.failures) // the function has recovered
