@@ -48,7 +48,11 @@ func (r *Reconciler) requeueStale(ctx context.Context, handle reconcileHandle, k
 			handle.Wrote(stored)
 		}
 	}
-	return fallbackRequeue(), nil
+	result := fallbackRequeue()
+	if !handle.IsBulk() {
+		result.Priority = nil // The change keeps its high priority when the write's event arrives.
+	}
+	return result, nil
 }
 
 func atLowPriority(delay time.Duration) reconcile.Result {

@@ -26,9 +26,12 @@ type fairQueue struct {
 	burstDelay func(reconcile.Request) time.Duration
 	retries    workqueue.CounterMetric
 
-	// mu serializes additions. It is acquired before the locks of the work queue and of order.
+	// mu serializes additions and removals. It is acquired before the locks of the work queue and of order.
 	mu      sync.Mutex
 	delayed map[reconcile.Request]*delayedRequest // guarded by mu; nil after ShutDown
+	// startable wakes an idle worker. The work queue would do so only for a new request, but a promotion
+	// or the end of a reconcile can also let one start.
+	startable *sync.Cond
 }
 
 var _ priorityqueue.PriorityQueue[reconcile.Request] = &fairQueue{}
@@ -47,7 +50,7 @@ func newQueue(
 ) *fairQueue {
 	order := newFairOrder(workers)
 	config := workqueue.TypedQueueConfig[reconcile.Request]{Name: name, Queue: order, MetricsProvider: queueMetrics()}
-	return &fairQueue{
+	q := &fairQueue{
 		TypedInterface:   workqueue.NewTypedWithConfig(config),
 		TypedRateLimiter: limiter,
 		order:            order,
@@ -56,6 +59,8 @@ func newQueue(
 		retries:          config.MetricsProvider.NewRetriesMetric(name),
 		delayed:          map[reconcile.Request]*delayedRequest{},
 	}
+	q.startable = sync.NewCond(&q.mu)
+	return q
 }
 
 // queueMetrics returns the provider of controller-runtime's workqueue_* metrics, which it exposes
@@ -91,6 +96,7 @@ func (q *fairQueue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.R
 }
 
 func (q *fairQueue) addLocked(request reconcile.Request, after time.Duration, priority int, inBurst bool) {
+	defer q.wakeLocked()
 	if q.delayed == nil {
 		return // The queue was shut down.
 	}
@@ -124,6 +130,26 @@ func (q *fairQueue) addLocked(request reconcile.Request, after time.Duration, pr
 	})
 }
 
+func (q *fairQueue) wakeLocked() {
+	if q.order.Len() > 0 {
+		q.startable.Signal()
+	}
+}
+
+// Get implements priorityqueue.PriorityQueue.
+func (q *fairQueue) Get() (request reconcile.Request, shutdown bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for q.delayed != nil && q.order.Len() == 0 {
+		q.startable.Wait()
+	}
+	if q.delayed == nil {
+		return reconcile.Request{}, true
+	}
+	defer q.wakeLocked()
+	return q.TypedInterface.Get() // does not block, because a request may start
+}
+
 // GetWithPriority implements priorityqueue.PriorityQueue. It does not drain the queue at shutdown.
 func (q *fairQueue) GetWithPriority() (request reconcile.Request, priority int, shutdown bool) {
 	for {
@@ -143,11 +169,13 @@ func (q *fairQueue) GetWithPriority() (request reconcile.Request, priority int, 
 	}
 }
 
-// Done implements priorityqueue.PriorityQueue. It may bring tenants below their share, but wakes no
-// idle worker: the caller starts one request next, and others wait for the next Add or Done.
+// Done implements priorityqueue.PriorityQueue.
 func (q *fairQueue) Done(request reconcile.Request) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
 	q.order.finish(request)
 	q.TypedInterface.Done(request)
+	q.wakeLocked()
 }
 
 // Len returns the number of requests that are due and have not been started.
@@ -160,6 +188,7 @@ func (q *fairQueue) ShutDown() {
 		delayed.timer.Stop()
 	}
 	q.delayed = nil
+	q.startable.Broadcast()
 	q.mu.Unlock()
 	q.TypedInterface.ShutDown()
 }

@@ -124,9 +124,9 @@ func TestBulkWorkLeavesAWorkerForAnEdit(t *testing.T) {
 			c.add(PriorityLow, inNamespace(namespace, 100)...)
 			synctest.Wait()
 			before := c.queue.Len()
-			c.add(priorityHigh, types.NamespacedName{Namespace: namespace, Name: "edited"})
+			c.add(priorityHigh, inNamespace(namespace, 100)[99])
 			synctest.Wait()
-			if c.queue.Len() > before {
+			if c.queue.Len() == before {
 				t.Errorf("the edit in namespace %q waits for a worker", namespace)
 			}
 		})
