@@ -14,7 +14,7 @@
 // It can also predict Crossplane; see crossplane.go.
 //
 // A rehearsal previews every XR and claim instead, without a proposal. See
-// docs/migrate/rehearsal.md.
+// docs/migrate/check.md.
 //
 // A Trial previews single XRs on another revision, for rollouts. Only a Trial runs in the operator.
 //

@@ -5,7 +5,7 @@
 //
 // A label assigns an XRD to a shard, and a condition records which shard holds it. The two differ
 // during a handoff. An installation without labels has only the default shard. See
-// docs/operate/sharding.md.
+// docs/operate/scaling.md.
 package shard
 
 import (

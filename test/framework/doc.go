@@ -9,7 +9,7 @@
 // such a test must not be parallel; packages run in parallel instead.
 //
 // With [MainForScenarios], each [Scenario] instead gets a cluster and an operator of its own, in simulated
-// time. See docs/development/simulation.md.
+// time. See docs/development/testing.md.
 //
 // Tests do not assert latency. They wait for a condition with [Env.Eventually], and take counts
 // after the barrier [Env.Settle]. See docs/development/testing.md.

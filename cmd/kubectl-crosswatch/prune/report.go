@@ -19,7 +19,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// A result is the state of a hold. The values are published in docs/plugin/prune.md.
+// A result is the state of a hold. The values are published in
+// docs/composition/deletion-safeguards.md.
 type result string
 
 const (

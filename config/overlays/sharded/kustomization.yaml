@@ -1,4 +1,4 @@
-# Installs the default shard and the shards a and b. See docs/operate/sharding.md.
+# Installs the default shard and the shards a and b. See docs/operate/scaling.md.
 #
 #   kubectl apply -k config/overlays/sharded
 #   kubectl label xrd NAME crosswatch.io/shard=a

@@ -25,7 +25,7 @@ func (in *inspection) checkDefinition(xrd *v1.CompositeResourceDefinition) {
 	switch {
 	case xrd.DeletionTimestamp != nil:
 		in.add(Blocker, "DeletingXRD", subject, "It is being deleted. Crossplane would delete its claims and XRs, with their resources.",
-			"Let the deletion finish, or recover the XRD as in docs/composition/deleting-definitions.md.")
+			"Let the deletion finish, or recover the XRD as in docs/composition/definitions.md.")
 	case slices.ContainsFunc(xrd.Status.Conditions, isRefusal):
 		in.add(Blocker, "PendingXRD", subject, "Crossplane would apply a schema that the operator refuses, because it erases stored values.",
 			"Revert the change, or allow it with the annotation "+v1.AnnotationAllowErasure+".")

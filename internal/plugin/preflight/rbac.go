@@ -194,7 +194,7 @@ func (c *checker) checkPermissions(ctx context.Context, severity Severity, objec
 			fmt.Sprintf("These objects use %s, but no role was found that lets Crosswatch %s them.", r, strings.Join(missing, ", ")), grantFix(missing, r))
 	} else if slices.Contains(verbs, "watch") && len(c.access.missing(readVerbs, r, "")) > 0 {
 		c.add(c.access.severity(Warning), checkRBAC, object, fmt.Sprintf("Crosswatch watches %s in all namespaces, but may read them only in some.", r),
-			"Create a WatchPolicy that lists those namespaces. See docs/composition/watch-memory.md.")
+			"Create a WatchPolicy that lists those namespaces. See docs/composition/watching.md.")
 	}
 }
 
