@@ -106,7 +106,8 @@ func (c *command) run(ctx context.Context) error {
 	if err := c.printReport(report); err != nil {
 		return err
 	}
-	if report.Count(preflight.Blocker) > 0 || c.strict && report.Count(preflight.Warning) > 0 {
+	failsOnWarnings := c.strict && report.Count(preflight.Warning) > 0
+	if report.Count(preflight.Blocker) > 0 || failsOnWarnings {
 		return &cli.ExitError{Code: cli.ExitDifferences}
 	}
 	if report.Inconclusive() {

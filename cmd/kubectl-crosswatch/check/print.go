@@ -79,7 +79,8 @@ func (c *command) printFinding(b *strings.Builder, f preflight.Finding) {
 // wrap appends text to a line that already has the given width, and indents further lines.
 func wrap(b *strings.Builder, width int, indent, text string) {
 	for word := range strings.FieldsSeq(cli.SingleLine(text)) {
-		if width += 1 + len(word); width > lineWidth {
+		width += 1 + len(word)
+		if width > lineWidth {
 			b.WriteString("\n" + indent)
 			width = len(indent) + len(word)
 		} else {

@@ -45,7 +45,8 @@ func (r *report) groups() ([]group, error) {
 		switch {
 		case c.cause == causeProposed:
 			if !c.isLoss {
-				c.before, c.after = nil, nil
+				c.before = nil
+				c.after = nil
 				proposed = append(proposed, c)
 			}
 		case c.Type == preview.ChangeAdded:

@@ -78,9 +78,11 @@ func (p *Printer) fold(g group) string {
 // codeBlock returns the first limit bytes of text, in a fence that the text cannot close.
 func codeBlock(language, text string, limit int) string {
 	var body strings.Builder
-	fence, lines := "```", strings.Split(strings.TrimRight(text, "\n"), "\n")
+	fence := "```"
+	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	for i, line := range lines {
-		if line = cli.SingleLine(line); len(line) > maxLine {
+		line = cli.SingleLine(line)
+		if len(line) > maxLine {
 			line = strings.ToValidUTF8(line[:maxLine], "") + "..."
 		}
 		if body.Len()+len(line) > limit {

@@ -100,7 +100,8 @@ func withoutField(fields map[string]any, path []string) map[string]any {
 		if path[0] != "*" && path[0] != key {
 			continue
 		}
-		if fields[key] = without(field, path[1:]); fields[key] == nil {
+		fields[key] = without(field, path[1:])
+		if fields[key] == nil {
 			delete(fields, key)
 		}
 	}

@@ -87,7 +87,8 @@ func printSummary(w io.Writer, r *report) {
 
 // destroyedKinds counts the destroyed objects by kind, as in "30 Database, 2 Role".
 func destroyedKinds(r *report) string {
-	byKind, counted := map[string]int{}, sets.New[queryv1alpha1.ObjectReference]()
+	byKind := map[string]int{}
+	counted := sets.New[queryv1alpha1.ObjectReference]()
 	for _, c := range r.changes() {
 		if c.destroys() && !counted.Has(c.ObjectReference) {
 			counted.Insert(c.ObjectReference)

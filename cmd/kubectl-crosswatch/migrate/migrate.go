@@ -84,7 +84,8 @@ first pins or detaches what Crossplane would change or delete, or else refuses.`
 }
 
 func (c *command) complete(plan planner, cmd *cobra.Command) *cobra.Command {
-	cmd.Args, cmd.ValidArgsFunction = cobra.NoArgs, cobra.NoFileCompletions
+	cmd.Args = cobra.NoArgs
+	cmd.ValidArgsFunction = cobra.NoFileCompletions
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return c.run(cmd.Context(), plan) }
 	flags := cmd.Flags()
 	// Helm must reach the same cluster as the same user, so only the flags that it shares are offered.
@@ -173,7 +174,8 @@ func (c *command) helm(ctx context.Context, stdin []byte, args ...string) ([]byt
 		"--kube-context="+cmp.Or(*c.Config.Context, config.CurrentContext), "--kube-as-user="+*c.Config.Impersonate)...)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "HELM_KUBE") || strings.HasPrefix(v, "HELM_DRIVER") })
 	var stderr bytes.Buffer
-	cmd.Stdin, cmd.Stderr = bytes.NewReader(stdin), &stderr
+	cmd.Stdin = bytes.NewReader(stdin)
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("helm %s failed: %w\n%s", args[0], err, bytes.TrimSpace(stderr.Bytes()))
@@ -224,7 +226,8 @@ func sharedArgs(cmd *cobra.Command, args []string) (shared []string) {
 
 // runCommand drops the command's exit code, which has another meaning for a migration.
 func runCommand(ctx context.Context, cmd *cobra.Command, args ...string) error {
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	if err := cmd.ExecuteContext(ctx); err != nil {
 		return errors.New(err.Error())

@@ -40,6 +40,15 @@ func forEach(ctx context.Context, n int, f func(i int)) {
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, n, f)
 }
 
+func firstError(errs []error) error {
+	for _, err := range errs {
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // mappingFor falls back to the preferred version, because a reference can outlive its version.
 func (c *command) mappingFor(id xr.ObjectID) (*meta.RESTMapping, error) {
 	gvk := schema.FromAPIVersionAndKind(id.APIVersion, id.Kind)

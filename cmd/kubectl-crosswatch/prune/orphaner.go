@@ -295,7 +295,7 @@ func (o *orphaner) awaitAdmission(ctx context.Context) (string, error) {
 			errs[i] = err
 		}
 	})
-	if err := cmp.Or(errs...); err != nil {
+	if err := firstError(errs); err != nil {
 		return "admission to allow the deletion: " + err.Error(), nil //nolint:nilerr // A denial can outlast its cause.
 	}
 	return "", nil

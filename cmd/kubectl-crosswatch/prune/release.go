@@ -214,7 +214,7 @@ func (c *command) await(ctx context.Context, verb string, roots []*root, isDone 
 			}
 		})
 		if ctx.Err() == nil {
-			failure = cmp.Or(errs...)
+			failure = firstError(errs)
 		}
 		waiting = slices.DeleteFunc(left, func(r *root) bool { return r == nil })
 		if len(waiting) != printed {

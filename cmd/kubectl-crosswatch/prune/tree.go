@@ -5,7 +5,6 @@ package prune
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -127,7 +126,7 @@ func (o *orphaner) readTree(ctx context.Context, root xr.ObjectID) (tree, error)
 		children := make([]*unstructured.Unstructured, len(ids))
 		errs := make([]error, len(ids))
 		forEach(ctx, len(ids), func(j int) { children[j], errs[j] = o.getIfServed(ctx, ids[j]) })
-		if err := cmp.Or(errs...); err != nil {
+		if err := firstError(errs); err != nil {
 			return nil, err
 		}
 		for _, child := range children {

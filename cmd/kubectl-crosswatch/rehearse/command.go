@@ -47,7 +47,8 @@ func NewCommand(o *cli.Options) *cobra.Command { return newCommand(o, false) }
 func ForTakeover(o *cli.Options) *cobra.Command { return newCommand(o, true) }
 
 func newCommand(o *cli.Options, omitProtected bool) *cobra.Command {
-	c, printer := &command{Options: o, operator: standalone.DefaultOptions()}, &diff.Printer{Options: o}
+	c := &command{Options: o, operator: standalone.DefaultOptions()}
+	printer := &diff.Printer{Options: o}
 	cmd := &cobra.Command{
 		Use:   "rehearse",
 		Short: "Preview a takeover from Crossplane; calls the installed functions",
@@ -89,7 +90,8 @@ func newCommand(o *cli.Options, omitProtected bool) *cobra.Command {
 }
 
 func (c *command) addFlags(cmd *cobra.Command) {
-	flags, o := cmd.Flags(), &c.operator
+	flags := cmd.Flags()
+	o := &c.operator
 	flags.StringVar(&o.Namespace, "crossplane-namespace", "", "Namespace of Crossplane's Deployment. By default, all namespaces are searched.")
 	flags.StringSliceVar(&c.policyFiles, "watch-policy", nil, "File or directory with the WatchPolicies that you will create, or - for standard input. Repeatable.")
 	const same = OperatorFlagUsage

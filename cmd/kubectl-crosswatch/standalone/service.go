@@ -6,7 +6,6 @@
 package standalone
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -96,7 +95,8 @@ type run struct {
 
 func newRun(cfg *rest.Config, o Options) *run {
 	r := &run{Options: o, direct: rest.CopyConfig(cfg)}
-	r.direct.UserAgent, r.direct.WarningHandler = UserAgent, rest.NoWarnings{}
+	r.direct.UserAgent = UserAgent
+	r.direct.WarningHandler = rest.NoWarnings{}
 	r.guarded = rest.CopyConfig(r.direct)
 	r.guarded.Wrap(r.wrap)
 	return r
@@ -143,11 +143,14 @@ func (r *run) findEngine(ctx context.Context, namespace string) error {
 	if _, err := api.RESTMapper().RESTMapping(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind(), "v2"); err != nil {
 		return fmt.Errorf("the preview needs the API of Crossplane v2: %w", err)
 	}
-	if r.Namespace = namespace; isCrossplane {
+	r.Namespace = namespace
+	if isCrossplane {
 		// Crossplane has no limits, and lets functions require the Secrets of any namespace.
 		secrets := *store.Default(corev1.SchemeGroupVersion.WithKind("Secret").GroupKind())
 		secrets.OwnNamespaceOnly = false
-		r.Composite, r.MaxDecodedBytes, r.policies = model.Settings{Mode: model.Crossplane}, 0, []store.Rule{{Kind: "Secret", Policy: &secrets}}
+		r.Composite = model.Settings{Mode: model.Crossplane}
+		r.MaxDecodedBytes = 0
+		r.policies = []store.Rule{{Kind: "Secret", Policy: &secrets}}
 	}
 	return nil
 }
@@ -181,8 +184,11 @@ func (r *run) withService(ctx context.Context, use func(context.Context, *previe
 		return preview.Result{}, err
 	}
 	config := r.Connections
-	config.Reader, config.Namespace, config.Dial = cached, r.Namespace, dialer.Dial
-	config.ConnectTimeout, config.HangingCalls = connectTimeout, preview.MaxWorkers
+	config.Reader = cached
+	config.Namespace = r.Namespace
+	config.Dial = dialer.Dial
+	config.ConnectTimeout = connectTimeout
+	config.HangingCalls = preview.MaxWorkers
 	connections, err := function.NewConnections(config)
 	if err != nil {
 		return preview.Result{}, err
@@ -207,7 +213,8 @@ func (r *run) newService(ctx context.Context, cached client.Client, connections 
 		return nil, err
 	}
 	e := engine.New(engine.Config{Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), Log: logr.Discard()})
-	reader, rules := &policyReader{Reader: cached}, r.policies
+	reader := &policyReader{Reader: cached}
+	rules := r.policies
 	config := preview.Config{
 		Engine: e, Client: cached, Dynamic: clients.Dynamic, Discovery: disco,
 		Claim: claim.Preview, Revisions: composition.PreviewRevisions,
@@ -218,8 +225,15 @@ func (r *run) newService(ctx context.Context, cached client.Client, connections 
 		rules, rulesErr = withStoredPolicies(ctx, clients.Dynamic, rules)
 		config.Consent = &consent.Checker{Cache: reader, Policies: reader, Live: clients.Dynamic, Discovery: disco}
 		config.Consent.Providers, checkerErr = newProviderCheck(r.guarded)
-		if err := cmp.Or(rulesErr, checkerErr, reader.load(ctx, clients.Dynamic)); err != nil {
-			return nil, err
+		loadErr := reader.load(ctx, clients.Dynamic)
+		if rulesErr != nil {
+			return nil, rulesErr
+		}
+		if checkerErr != nil {
+			return nil, checkerErr
+		}
+		if loadErr != nil {
+			return nil, loadErr
 		}
 	}
 	policies, err := effectivePolicies(ctx, cached, rules)
@@ -255,7 +269,8 @@ func effectivePolicies(ctx context.Context, cached client.Reader, rules []store.
 		for _, k := range xcrd.KindsOf(&xrds.Items[i]) {
 			kind := k.GroupVersionKind().GroupKind()
 			policy := *given.Of(kind)
-			policy.Mode, policy.Selection = store.Full, store.Selection{}
+			policy.Mode = store.Full
+			policy.Selection = store.Selection{}
 			overrides = append(overrides, store.Rule{Group: kind.Group, Kind: kind.Kind, Policy: &policy})
 		}
 	}

@@ -24,7 +24,8 @@ func (in *inspection) checkArgoOptions(c composite) {
 	in.keptFromArgoCD = append(in.keptFromArgoCD, c.object)
 	annotations := c.claim.GetAnnotations()
 	own, overwrites := annotations[gitops.ArgoSyncOptions]
-	if !overwrites || strings.Contains(own, "Delete=false") && strings.Contains(own, "Prune=false") {
+	keepsXR := strings.Contains(own, "Delete=false") && strings.Contains(own, "Prune=false")
+	if !overwrites || keepsXR {
 		return
 	}
 	// Argo CD acts at once if it tracks by label, or is retrying a deletion that a Usage denies.

@@ -61,7 +61,8 @@ type Clients struct {
 // NewClients returns the Clients for a cluster. It makes no request.
 func NewClients(cfg *rest.Config) (Clients, error) {
 	cfg = rest.CopyConfig(cfg)
-	cfg.QPS, cfg.WarningHandler = -1, rest.NoWarnings{}
+	cfg.QPS = -1
+	cfg.WarningHandler = rest.NoWarnings{}
 	objects, dynamicErr := dynamic.NewForConfig(cfg)
 	kinds, discoveryErr := discovery.NewDiscoveryClientForConfig(cfg)
 	if err := errors.Join(dynamicErr, discoveryErr); err != nil {
@@ -116,7 +117,8 @@ func (o object) severity() Severity {
 // reread returns nil if the object is gone, or another one has its name.
 func (o object) reread(ctx context.Context) (*unstructured.Unstructured, error) {
 	live, err := o.client.Get(ctx, o.GetName(), metav1.GetOptions{})
-	if apierrors.IsNotFound(err) || err == nil && live.GetUID() != o.GetUID() {
+	replaced := err == nil && live.GetUID() != o.GetUID()
+	if apierrors.IsNotFound(err) || replaced {
 		return nil, nil
 	}
 	if err != nil {
@@ -131,12 +133,14 @@ func (o object) update(ctx context.Context, edit func(*unstructured.Unstructured
 	stored := o.Unstructured
 	err := retry.RetryOnConflict(retry.DefaultBackoff, func() (err error) {
 		if stored == nil {
-			if stored, err = o.reread(ctx); stored == nil {
+			stored, err = o.reread(ctx)
+			if stored == nil {
 				return err
 			}
 		}
 		edited := stored.DeepCopy()
-		if edit(edited); !reflect.DeepEqual(edited, stored) {
+		edit(edited)
+		if !reflect.DeepEqual(edited, stored) {
 			_, err = o.client.Update(ctx, edited, metav1.UpdateOptions{FieldManager: fieldManager}, subresources...)
 		}
 		stored = nil
@@ -163,7 +167,8 @@ func (c Clients) list(ctx context.Context, resource schema.GroupVersionResource,
 		for i := range page.Items {
 			all = append(all, object{&page.Items[i], client.Namespace(page.Items[i].GetNamespace())})
 		}
-		if options.Continue = page.GetContinue(); options.Continue == "" {
+		options.Continue = page.GetContinue()
+		if options.Continue == "" {
 			return all, nil
 		}
 	}

@@ -104,7 +104,11 @@ func (in *inspection) reportPrune(o object) {
 }
 
 func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) {
-	if r.Below != "" || o.GetDeletionTimestamp() != nil || !metav1.IsControlledBy(o, c) && !slices.ContainsFunc(c.xr().ResourceRefs(), c.refersTo(o)) {
+	if r.Below != "" || o.GetDeletionTimestamp() != nil {
+		return
+	}
+	attached := metav1.IsControlledBy(o, c) || slices.ContainsFunc(c.xr().ResourceRefs(), c.refersTo(o))
+	if !attached {
 		return
 	}
 	if c.xr().Paused() { // The hold may be out of date.
@@ -202,8 +206,10 @@ func (in *inspection) protectAll(ctx context.Context, c composite) error {
 
 func (c composite) refersTo(o object) func(xr.Ref) bool {
 	return func(ref xr.Ref) bool {
-		return schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind() == o.GroupVersionKind().GroupKind() &&
-			ref.Name == o.GetName() && (o.GetNamespace() == "" || cmp.Or(c.GetNamespace(), ref.Namespace) == o.GetNamespace())
+		if schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind() != o.GroupVersionKind().GroupKind() || ref.Name != o.GetName() {
+			return false
+		}
+		return o.GetNamespace() == "" || cmp.Or(c.GetNamespace(), ref.Namespace) == o.GetNamespace()
 	}
 }
 
@@ -228,7 +234,8 @@ func (c composite) detach(ctx context.Context, o object) error {
 	}
 	return c.update(ctx, func(u *unstructured.Unstructured) {
 		if x := c.view(u); slices.ContainsFunc(x.ResourceRefs(), c.refersTo(o)) {
-			if x.SetResourceRefs(slices.DeleteFunc(x.ResourceRefs(), c.refersTo(o))); !x.HasResourceRefs() {
+			x.SetResourceRefs(slices.DeleteFunc(x.ResourceRefs(), c.refersTo(o)))
+			if !x.HasResourceRefs() {
 				x.SetNoResourceRefs()
 			}
 		}

@@ -88,7 +88,8 @@ func (in *inspection) run(ctx context.Context) error {
 }
 
 func (in *inspection) load(ctx context.Context) error {
-	group, errs := v1.GroupVersion, [4]error{}
+	group := v1.GroupVersion
+	var errs [4]error
 	in.xrds, errs[0] = listAs[v1.CompositeResourceDefinition](ctx, in.Clients, definitions, "")
 	in.compositions, errs[1] = listAs[v1.Composition](ctx, in.Clients, group.WithResource("compositions"), "")
 	in.revisions, errs[2] = listAs[v1.CompositionRevision](ctx, in.Clients, group.WithResource("compositionrevisions"), "")

@@ -37,7 +37,8 @@ func Prepare(ctx context.Context, clients Clients, options Options, w io.Writer)
 			Plan{Findings: blockers}.Print(w)
 			return ErrBlocked
 		}
-		if plan.Findings = plan.Preparations(); len(plan.Findings) == 0 {
+		plan.Findings = plan.Preparations()
+		if len(plan.Findings) == 0 {
 			return nil
 		}
 		if round > 0 {
@@ -48,7 +49,7 @@ func Prepare(ctx context.Context, clients Clients, options Options, w io.Writer)
 		}
 		for _, f := range plan.Findings {
 			if err := awaitReconcile(ctx, f.xr); err != nil {
-				return fmt.Errorf("cannot confirm that the operator has reconciled %s; check its pods: %w", f.Object, err)
+				return fmt.Errorf("cannot verify that the operator has reconciled %s; check its pods: %w", f.Object, err)
 			}
 		}
 	}

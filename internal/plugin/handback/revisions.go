@@ -32,7 +32,8 @@ const (
 // a selector only if the XR itself has the Automatic policy. An XRD's default policy is a default of the
 // CRD, and its default selector does not reach an XR that has a revision.
 func (in *inspection) selectedByCrossplane(c composite, policy v1.UpdatePolicy) (selected *v1.CompositionRevision) {
-	x, selector := c.xr(), labels.Everything()
+	x := c.xr()
+	selector := labels.Everything()
 	composition := in.composition(revision.NamedComposition(x, c.xrd))
 	switch {
 	case composition == nil, policy == v1.UpdateManual:
@@ -58,7 +59,8 @@ func (in *inspection) selectedByCrossplane(c composite, policy v1.UpdatePolicy) 
 // moveByCrossplane is like selectedByCrossplane, but returns nil if the XR's pipeline would not change.
 func (in *inspection) moveByCrossplane(c composite, policy v1.UpdatePolicy) *v1.CompositionRevision {
 	name := c.xr().CompositionRevisionRef()
-	own, selected := in.revisions.Named(name), in.selectedByCrossplane(c, policy)
+	own := in.revisions.Named(name)
+	selected := in.selectedByCrossplane(c, policy)
 	if name == "" || selected == nil || selected == own || rollout.ContentOf(selected) == rollout.ContentOf(own) {
 		return nil
 	}
@@ -179,7 +181,8 @@ func (c composite) pin(ctx context.Context) error {
 
 // checkMoves reports an XR that has yet to follow the renames of its Composition.
 func (in *inspection) checkMoves(c composite) {
-	composition, own := in.composition(revision.NamedComposition(c.xr(), c.xrd)), in.revisions.Named(c.xr().CompositionRevisionRef())
+	composition := in.composition(revision.NamedComposition(c.xr(), c.xrd))
+	own := in.revisions.Named(c.xr().CompositionRevisionRef())
 	if composition == nil || own == nil {
 		return
 	}

@@ -69,7 +69,9 @@ func loadDirectory(dir string) ([]*unstructured.Unstructured, error) {
 	}
 	var paths []string
 	for _, entry := range entries {
-		if ext := filepath.Ext(entry.Name()); !entry.IsDir() && (ext == ".yaml" || ext == ".yml") {
+		ext := filepath.Ext(entry.Name())
+		isYAML := ext == ".yaml" || ext == ".yml"
+		if !entry.IsDir() && isYAML {
 			paths = append(paths, filepath.Join(dir, entry.Name()))
 		}
 	}

@@ -4,7 +4,6 @@
 package migration
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,9 +48,11 @@ type engine struct {
 // because distributions change names, labels and images.
 func (e *engine) add(d *appsv1.Deployment) {
 	args := strings.Join(argsOf(d), " ")
-	core, other := strings.Contains(args, "core start"), strings.Contains(args, "rbac start")
+	core := strings.Contains(args, "core start")
+	other := strings.Contains(args, "rbac start")
 	if name := d.Labels[labelName]; e.name == crosswatch {
-		core, other = name == "crosswatch", name == "crosswatch-rbac-manager" || name == "crosswatch-shard"
+		core = name == "crosswatch"
+		other = name == "crosswatch-rbac-manager" || name == "crosswatch-shard"
 	}
 	if core {
 		e.core = *d
@@ -95,7 +96,8 @@ func (e *engine) gitOpsTool() string {
 
 // findEngine searches all namespaces until the migration's namespace is known.
 func (m *migration) findEngine(ctx context.Context, name string) (engine, error) {
-	e, list := engine{name: name}, &appsv1.DeploymentList{}
+	e := engine{name: name}
+	list := &appsv1.DeploymentList{}
 	if err := m.api.List(ctx, list, client.InNamespace(m.namespace)); err != nil {
 		return e, fmt.Errorf("cannot list Deployments: %w", err)
 	}
@@ -109,7 +111,9 @@ func (m *migration) findEngine(ctx context.Context, name string) (engine, error)
 // runs. An empty namespace searches all. If both are installed, it is Crossplane unless that is scaled to zero.
 // It fails if several namespaces match, because a tenant's Deployment can look like either engine.
 func FindEngine(ctx context.Context, api client.Client, namespace string) (isCrossplane bool, foundIn string, _ error) {
-	list, theirs, ours := &appsv1.DeploymentList{}, engine{name: crossplane}, engine{name: crosswatch}
+	list := &appsv1.DeploymentList{}
+	theirs := engine{name: crossplane}
+	ours := engine{name: crosswatch}
 	if err := api.List(ctx, list, client.InNamespace(namespace)); err != nil {
 		return false, "", fmt.Errorf("cannot list Deployments: %w", err)
 	}
@@ -157,12 +161,15 @@ func (m *migration) checkStopped(ctx context.Context) error {
 		if ptr.Deref(d.Spec.Replicas, 1) > 0 {
 			return fmt.Errorf("%s's Deployment %s is not scaled to zero: suspend the tool that scales it", e.name, d.Name)
 		}
-		err = cmp.Or(err, m.each(ctx, func(pod *unstructured.Unstructured) error {
+		podErr := m.each(ctx, func(pod *unstructured.Unstructured) error {
 			if phase := text(pod.Object, "status.phase"); phase == "Failed" || phase == "Succeeded" {
 				return nil
 			}
 			return errors.New("has not terminated")
-		}, selection{apiVersion: "v1", kinds: "Pod", labels: metav1.FormatLabelSelector(d.Spec.Selector)}))
+		}, selection{apiVersion: "v1", kinds: "Pod", labels: metav1.FormatLabelSelector(d.Spec.Selector)})
+		if err == nil {
+			err = podErr
+		}
 	}
 	return err
 }
@@ -197,7 +204,12 @@ func (m *migration) imageStep(template *corev1.PodSpec, arg string) Step {
 	}
 	remove := m.deleting(selection{apiVersion: "v1", kinds: "Pod", labels: labelName + "=" + recordName})
 	return step("Test image "+c.Image+" in a temporary pod", func(ctx context.Context) error {
-		if err := cmp.Or(m.runPod(ctx, pod.DeepCopy()), remove(context.WithoutCancel(ctx))); err != nil {
+		err := m.runPod(ctx, pod.DeepCopy())
+		removeErr := remove(context.WithoutCancel(ctx))
+		if err == nil {
+			err = removeErr
+		}
+		if err != nil {
 			return fmt.Errorf("cannot run image %s: %w; check --image and the value imagePullSecrets", c.Image, err)
 		}
 		return nil
@@ -215,8 +227,12 @@ func (m *migration) runPod(ctx context.Context, pod *corev1.Pod) error {
 		}
 		// The pod's phase would also depend on injected sidecars.
 		for _, c := range pod.Status.ContainerStatuses {
-			switch waiting, ended := c.State.Waiting, c.State.Terminated; {
-			case c.Name != recordName:
+			if c.Name != recordName {
+				continue
+			}
+			waiting := c.State.Waiting
+			ended := c.State.Terminated
+			switch {
 			case waiting != nil && !slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, waiting.Reason):
 				failure = fmt.Errorf("%s: %s", waiting.Reason, waiting.Message)
 				return nil
@@ -229,5 +245,8 @@ func (m *migration) runPod(ctx context.Context, pod *corev1.Pod) error {
 		}
 		return fmt.Errorf("the pod is %s: see kubectl describe -n %s pod/%s", pod.Status.Phase, pod.Namespace, pod.Name)
 	})
-	return cmp.Or(err, failure)
+	if err != nil {
+		return err
+	}
+	return failure
 }

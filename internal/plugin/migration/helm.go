@@ -183,7 +183,8 @@ func (m *migration) setTarget(ctx context.Context, r release) error {
 func (m *migration) checkTarget(ctx context.Context) error {
 	// The user may have repaired the new release since an earlier run installed it.
 	live, err := m.latest(ctx, selection{apiVersion: "v1", kinds: "Secret", labels: "owner=" + ownerHelm + ",name=" + m.target.Name})
-	if m.target.installed = m.resumed && m.switched() && live.status == "deployed"; err != nil || m.target.installed {
+	m.target.installed = m.resumed && m.switched() && live.status == "deployed"
+	if err != nil || m.target.installed {
 		return err
 	}
 	for _, want := range m.target.extra {
@@ -240,7 +241,8 @@ func (t *target) parse() error {
 // check has seen. Both engines install the listed packages at every start.
 func (m *migration) checkPackages(ctx context.Context) error {
 	return m.each(ctx, func(u *unstructured.Unstructured) error {
-		value, installed := strings.ToLower(u.GetKind())+".packages", text(u.Object, "spec.package")
+		value := strings.ToLower(u.GetKind()) + ".packages"
+		installed := text(u.Object, "spec.package")
 		repository, _ := pkggraph.SplitImage(installed)
 		for _, listed := range texts(m.target.Values, value) {
 			if other, _ := pkggraph.SplitImage(listed); other == repository && listed != installed {
@@ -258,7 +260,8 @@ func (m *migration) start(ctx context.Context) error {
 	}
 	t := &m.target
 	var flags []string
-	if t.helm4 && (t.Version == 0 || t.Method == "ssa") {
+	appliesServerSide := t.Version == 0 || t.Method == "ssa"
+	if t.helm4 && appliesServerSide {
 		flags = append(flags, "--force-conflicts")
 	}
 	if t.Version > 0 {

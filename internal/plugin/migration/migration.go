@@ -84,7 +84,9 @@ type migration struct {
 
 func newMigration(ctx context.Context, cfg *rest.Config, o Options, from, to string) (*migration, error) {
 	cfg = rest.CopyConfig(cfg)
-	cfg.QPS, cfg.WarningHandler, cfg.WarningHandlerWithContext = -1, nil, rest.NoWarnings{}
+	cfg.QPS = -1
+	cfg.WarningHandler = nil
+	cfg.WarningHandlerWithContext = rest.NoWarnings{}
 	api, err := client.New(cfg, client.Options{})
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the API client: %w", err)
@@ -202,7 +204,10 @@ func (m *migration) reportingOutage(steps []Step) []Step {
 // isDown reports whether the engine is known to have no available pod.
 func (m *migration) isDown(ctx context.Context, name string) bool {
 	e, err := m.findEngine(ctx, name)
-	return err == nil && (!e.enabled() || e.core.Status.AvailableReplicas == 0)
+	if err != nil {
+		return false
+	}
+	return !e.enabled() || e.core.Status.AvailableReplicas == 0
 }
 
 // step returns a Step that runs the actions in order.

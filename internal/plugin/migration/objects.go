@@ -68,7 +68,8 @@ func (m *migration) eachOfKind(ctx context.Context, visit func(*unstructured.Uns
 				}
 			}
 		}
-		if options.Continue = page.GetContinue(); options.Continue == "" {
+		options.Continue = page.GetContinue()
+		if options.Continue == "" {
 			return nil
 		}
 	}
@@ -104,7 +105,8 @@ func (m *migration) inCategories(ctx context.Context, categories ...string) (all
 		}
 		var served string
 		for _, v := range items(crd.Object, "spec.versions") {
-			if v["served"] == true && (served == "" || v["storage"] == true) {
+			preferred := served == "" || v["storage"] == true
+			if v["served"] == true && preferred {
 				served = text(v, "name")
 			}
 		}

@@ -125,7 +125,8 @@ func (m *migration) takeInventory(ctx context.Context) (inventory, error) {
 	}
 	kinds = append(kinds, selection{apiVersion: "apiextensions.crossplane.io/v2", kinds: "CompositeResourceDefinition"},
 		selection{apiVersion: "v1", kinds: "Secret", names: caSecret})
-	all, composed := inventory{}, sets.New[selection]()
+	all := inventory{}
+	composed := sets.New[selection]()
 	visit := func(u *unstructured.Unstructured) error {
 		if u.GetDeletionTimestamp() == nil {
 			all[describe(u)] = propertiesOf(u)
@@ -176,8 +177,11 @@ func (before inventory) changes(after inventory) (identity, health []string) {
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(before[object])) {
-			switch was, is := before[object][name], after[object][name]; was {
+			was := before[object][name]
+			is := after[object][name]
+			switch was {
 			case is:
+				continue
 			case "True":
 				health = append(health, object+" is no longer "+name)
 			default:
@@ -197,7 +201,8 @@ func (m *migration) compare(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if identity, health = m.record.Inventory.changes(after); len(identity) == 0 && len(health) > 0 && time.Now().Before(deadline) {
+		identity, health = m.record.Inventory.changes(after)
+		if len(identity) == 0 && len(health) > 0 && time.Now().Before(deadline) {
 			return errors.New(health[0])
 		}
 		return nil

@@ -88,7 +88,11 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 		return Plan{}, err
 	}
 	left := sets.New[string]()
-	if err := r.each(ctx, func(u *unstructured.Unstructured) error { left.Insert(u.GetKind()); return nil }, inUsePolicy, operatorStatus); err != nil {
+	addKind := func(u *unstructured.Unstructured) error {
+		left.Insert(u.GetKind())
+		return nil
+	}
+	if err := r.each(ctx, addKind, inUsePolicy, operatorStatus); err != nil {
 		return Plan{}, err
 	}
 	if m.complete() {
@@ -127,7 +131,8 @@ func (r *rollback) steps() []Step {
 		cleanup := r.cleanupStep(inUsePolicy, operatorStatus)
 		// Crossplane would start as soon as the policy is gone, so Helm must first restore its roles.
 		if r.to.enabled() {
-			cleanup, start = r.cleanupStep(), step(start.Description, r.start, r.admitCrossplane, r.deleting(operatorStatus))
+			cleanup = r.cleanupStep()
+			start = step(start.Description, r.start, r.admitCrossplane, r.deleting(operatorStatus))
 		}
 		steps = append(steps,
 			step("Stop Crosswatch, and check each XR again", r.stop, r.inspectOrRestart),
@@ -310,7 +315,8 @@ func (r *rollback) checkRestorable(stored, source release) error {
 // newRelease takes the arguments from the stored release, which may be the zero value, because Crossplane
 // exits on Crosswatch's flags. It creates no activation policy, because an activation cannot be undone.
 func (r *rollback) newRelease(stored release, carried fields) (release, error) {
-	args, rbacArgs := texts(stored.Values, "args"), texts(stored.Values, "rbacManager.args")
+	args := texts(stored.Values, "args")
+	rbacArgs := texts(stored.Values, "rbacManager.args")
 	if r.ranOperations() && !slices.Contains(args, "--enable-operations") {
 		args = append(args, "--enable-operations")
 	}

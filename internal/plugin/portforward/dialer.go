@@ -73,7 +73,8 @@ func (d *Dialer) forward(ctx context.Context, address string) (net.Conn, error) 
 	if len(labels) < 2 || net.ParseIP(host) != nil {
 		return nil, errors.New("the address does not name a Service")
 	}
-	service, namespace := labels[0], labels[1]
+	service := labels[0]
+	namespace := labels[1]
 	pod, err := d.readyPod(ctx, namespace, service)
 	if err != nil {
 		return nil, err

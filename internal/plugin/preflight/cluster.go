@@ -70,7 +70,8 @@ func (s apiServer) List(ctx context.Context, gvr schema.GroupVersionResource, na
 	pages := pager.New(func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
 		return dynamic.New(s.rest).Resource(gvr).Namespace(namespace).List(ctx, o)
 	})
-	pages.PageSize, pages.PageBufferSize = s.pageSize, 0
+	pages.PageSize = s.pageSize
+	pages.PageBufferSize = 0
 	return pages.EachListItem(ctx, metav1.ListOptions{}, func(item runtime.Object) error {
 		if u, ok := item.(*unstructured.Unstructured); ok {
 			visit(u)

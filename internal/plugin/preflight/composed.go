@@ -49,7 +49,8 @@ func newComposite(x xr.XR) *composite {
 		key: objectKey{x.GroupVersionKind().GroupKind(), types.NamespacedName{Namespace: x.GetNamespace(), Name: x.GetName()}},
 	}
 	if kind, name := x.ClaimRef(); name.Name != "" {
-		c.claim, c.claimKey = kind.Kind+" "+name.String(), objectKey{kind, name}
+		c.claim = kind.Kind + " " + name.String()
+		c.claimKey = objectKey{kind, name}
 	}
 	return c
 }

@@ -100,10 +100,12 @@ func (c *checker) inspectComposite(x xr.XR) {
 
 // inspectSelection records the XR as a user of its Composition and revision.
 func (c *checker) inspectSelection(x xr.XR, d *v1.CompositeResourceDefinition) {
-	name, current := revision.NamedComposition(x, d), c.revisions[x.CompositionRevisionRef()]
+	name := revision.NamedComposition(x, d)
+	current := c.revisions[x.CompositionRevisionRef()]
 	manual := x.CompositionUpdatePolicy() == string(v1.UpdateManual)
 	used := c.compositions[name]
-	if current != nil && (manual || len(x.CompositionRevisionSelector()) > 0) {
+	choosesRevision := manual || len(x.CompositionRevisionSelector()) > 0
+	if current != nil && choosesRevision {
 		used = current
 		if manual && d.Spec.EnforcedCompositionRef != nil && current.parent != name {
 			c.add(Blocker, checkComposites, describe(x.Unstructured), "These XRs are pinned to a revision outside the enforced Composition, which Crosswatch reports as an error.",
@@ -138,6 +140,7 @@ func (c *checker) inspectResourceRefs(ctx context.Context, x xr.XR) {
 		if c.composed[gvk] == nil {
 			c.composed[gvk] = composedObjects{}
 		}
-		c.composed[gvk][key], c.parents[objectKey{gvk.GroupKind(), key}] = parent, parent
+		c.composed[gvk][key] = parent
+		c.parents[objectKey{gvk.GroupKind(), key}] = parent
 	}
 }

@@ -138,7 +138,8 @@ func (c *checker) inspectInput(ctx context.Context, severity Severity, comp *com
 		return
 	}
 	for _, r := range objectsAt(input, "spec", "extraResources") {
-		gvk, namespace := schema.FromAPIVersionAndKind(stringAt(r, "apiVersion"), stringAt(r, "kind")), stringAt(r, "namespace")
+		gvk := schema.FromAPIVersionAndKind(stringAt(r, "apiVersion"), stringAt(r, "kind"))
+		namespace := stringAt(r, "namespace")
 		c.checkPermissions(ctx, severity, comp.object, gvk, namespace, readVerbs)
 		switch {
 		case gvk != secretKind || len(tenants.Clone().Delete(namespace)) == 0:

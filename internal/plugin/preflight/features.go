@@ -20,7 +20,8 @@ const (
 
 // ignoresPolicy reports whether a takeover would put the deletion policy into effect.
 func (c *checker) ignoresPolicy(comp *composition) bool {
-	policy, kind := comp.spec.DeletionPolicy, comp.spec.CompositeTypeRef.GroupVersionKind().GroupKind()
+	policy := comp.spec.DeletionPolicy
+	kind := comp.spec.CompositeTypeRef.GroupVersionKind().GroupKind()
 	return policy != "" && policy != v1.DeletionBackground && c.crossplane.flags.isOff(flagDeletionPolicies) &&
 		!slices.ContainsFunc(c.definitions, func(d *v1.CompositeResourceDefinition) bool {
 			return d.GetCompositeGroupVersionKind().GroupKind() == kind && d.GetScope() == v1.ScopeLegacyCluster
@@ -53,7 +54,8 @@ func (c *checker) inspectFeatures(to findings) {
 
 // featureWarnings returns one line for each finding of inspectFeatures.
 func (c *checker) featureWarnings(ctx context.Context) (warnings []string) {
-	c.compositions, c.revisions = c.loadCompositions(ctx, "Composition"), c.loadCompositions(ctx, "CompositionRevision")
+	c.compositions = c.loadCompositions(ctx, "Composition")
+	c.revisions = c.loadCompositions(ctx, "CompositionRevision")
 	if slices.ContainsFunc(slices.Collect(maps.Values(c.revisions)), c.ignoresPolicy) {
 		c.inspectComposites(ctx)
 	}

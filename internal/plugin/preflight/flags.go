@@ -72,10 +72,11 @@ var (
 func (c *checker) inspectFlags(object string) {
 	for name, value := range c.crossplane.flags {
 		fix := "Do not copy it, because Crosswatch exits on unknown flags. Look for an equivalent in docs/reference/flags.md."
+		supported := name == "enable-operations" || slices.Contains(sameFlags, name)
 		switch {
 		case name == flagDeletionPolicies, name == flagRevisionGC:
 			continue // See inspectFeatures.
-		case c.successor.hasFlag(name, value) && (name == "enable-operations" || slices.Contains(sameFlags, name)):
+		case c.successor.hasFlag(name, value) && supported:
 			continue
 		case slices.Contains(sameFlags, name):
 			fix = fmt.Sprintf("Add --%s=%s to the args of Deployment crosswatch.", name, value)

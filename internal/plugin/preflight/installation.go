@@ -73,7 +73,8 @@ func (c *checker) inspectInstallation(ctx context.Context, namespace string) {
 			"Set --crossplane-namespace, or compare the settings yourself. See docs/migrate/replace-crossplane.md.")
 		return
 	}
-	d, container := found[0], coreContainer(found[0])
+	d := found[0]
+	container := coreContainer(found[0])
 	object := "Deployment " + d.Namespace + "/" + d.Name
 	c.crossplane = installation{
 		namespace: d.Namespace, serviceAccount: cmp.Or(d.Spec.Template.Spec.ServiceAccountName, "default"), flags: parseFlags(container),
@@ -130,7 +131,8 @@ func (c *checker) inspectDeployment(object string, d *appsv1.Deployment) {
 			"Commit the change that migrate takeover prints. Do not delete the Application or HelmRelease, because that uninstalls the release.")
 	}
 	pod := &d.Spec.Template.Spec
-	if (len(pod.ImagePullSecrets)+len(pod.NodeSelector)+len(pod.Tolerations) > 0 || pod.HostNetwork) && !c.successor.hasPlacement(pod) {
+	setsPlacement := len(pod.ImagePullSecrets)+len(pod.NodeSelector)+len(pod.Tolerations) > 0 || pod.HostNetwork
+	if setsPlacement && !c.successor.hasPlacement(pod) {
 		c.add(Warning, checkInstallation, object, "Crossplane's pod sets imagePullSecrets, nodeSelector, tolerations or hostNetwork.",
 			"Copy the settings that you need to Crosswatch's Deployments.")
 	}

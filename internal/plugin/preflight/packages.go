@@ -58,7 +58,8 @@ func (c *checker) inspectPackages(ctx context.Context) {
 }
 
 func (c *checker) inspectPackage(u *unstructured.Unstructured) {
-	object, image := describe(u), stringAt(u.Object, "spec", "package")
+	object := describe(u)
+	image := stringAt(u.Object, "spec", "package")
 	if conditionStatus(u, "Installed") != "True" || conditionStatus(u, "Healthy") != "True" {
 		c.add(Blocker, checkPackages, object, "Packages must be installed and healthy before Crosswatch takes them over.",
 			"Resolve the cause that kubectl describe shows. Do not delete a package whose resources exist.")

@@ -68,7 +68,8 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) (*Report, error) {
 	}
 
 	// XRs determine which Compositions are in use and which objects are composed.
-	c.compositions, c.revisions = c.loadCompositions(ctx, "Composition"), c.loadCompositions(ctx, "CompositionRevision")
+	c.compositions = c.loadCompositions(ctx, "Composition")
+	c.revisions = c.loadCompositions(ctx, "CompositionRevision")
 	c.inspectComposites(ctx)
 	c.inspectCompositions(ctx)
 	c.inspectFeatures(c.findings)
@@ -81,7 +82,9 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) (*Report, error) {
 	}
 
 	report := c.report(o.Ignore)
-	report.CrossplaneVersion, report.CrossplaneNamespace, report.XRs = c.crossplane.version, c.crossplane.namespace, c.xrs
+	report.CrossplaneVersion = c.crossplane.version
+	report.CrossplaneNamespace = c.crossplane.namespace
+	report.XRs = c.xrs
 	return report, nil
 }
 

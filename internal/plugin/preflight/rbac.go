@@ -95,7 +95,8 @@ func (c *checker) inspectRBAC(ctx context.Context) {
 	for _, kind := range []string{"ClusterRole", "Role"} {
 		c.access.recordList(listAs(ctx, c, rbacv1.SchemeGroupVersion.WithKind(kind), "", func(object string, r *rbacv1.ClusterRole) {
 			roles[types.NamespacedName{Namespace: r.Namespace, Name: r.Name}] = r.Rules
-			if r.Namespace == "" && (r.Labels[labelAggregateToCrossplane] == "true" || r.Labels[labelAggregateToCrosswatch] == "true") {
+			aggregates := r.Labels[labelAggregateToCrossplane] == "true" || r.Labels[labelAggregateToCrosswatch] == "true"
+			if r.Namespace == "" && aggregates {
 				aggregated[object] = r.Rules
 				c.access.rules[""] = append(c.access.rules[""], r.Rules...)
 			}

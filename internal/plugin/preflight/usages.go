@@ -24,7 +24,8 @@ func (c *checker) inspectUsages(ctx context.Context) {
 }
 
 func (c *checker) inspectUsage(ctx context.Context, object string, u *v1beta1.Usage) {
-	used, namespace := schema.FromAPIVersionAndKind(u.Spec.Of.APIVersion, u.Spec.Of.Kind), u.Namespace
+	used := schema.FromAPIVersionAndKind(u.Spec.Of.APIVersion, u.Spec.Of.Kind)
+	namespace := u.Namespace
 	if ref := u.Spec.Of.ResourceRef; ref != nil {
 		namespace = cmp.Or(ref.Namespace, namespace)
 		if used.GroupKind() == u.GroupVersionKind().GroupKind() && ref.Name == u.Name && namespace == u.Namespace {
