@@ -4,7 +4,6 @@
 package consent
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -118,7 +117,13 @@ func (p *Providers) managedResources(ctx context.Context, kind string, target me
 		})
 	}
 	_ = group.Wait() // errs has the errors, in a stable order
-	return slices.DeleteFunc(found, func(s string) bool { return s == "" }), cmp.Or(errs...)
+	found = slices.DeleteFunc(found, func(s string) bool { return s == "" })
+	for _, err := range errs {
+		if err != nil {
+			return found, err
+		}
+	}
+	return found, nil
 }
 
 // count returns the number of managed resources of a CRD.
