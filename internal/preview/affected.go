@@ -183,7 +183,8 @@ func (s *session) dependents(c change) []objectKey {
 
 // usersOfCompositions returns the XRs that use a proposed Composition, or could select it.
 func (s *session) usersOfCompositions() sets.Set[objectKey] {
-	keys, composed := sets.New[objectKey](), sets.New[schema.GroupKind]()
+	keys := sets.New[objectKey]()
+	composed := sets.New[schema.GroupKind]()
 	var candidates []v1.Composition
 	for _, c := range s.compositions {
 		composed.Insert(c.kind)

@@ -51,7 +51,8 @@ func newBaseline(s *session) *baseline {
 		Service: s.Service, request: &Request{}, view: s.view, kinds: map[schema.GroupKind]*reconciledKind{},
 	}}
 	for kind, k := range s.kinds {
-		b.session.kinds[kind], b.trackers[kind] = new(*k), dependency.NewTracker()
+		b.session.kinds[kind] = new(*k)
+		b.trackers[kind] = dependency.NewTracker()
 	}
 	b.tracked = map[objectKey]outcome{}
 	return b
@@ -85,7 +86,9 @@ func (b *baseline) preview(ctx context.Context, key objectKey, tracker *dependen
 	o := outcome{writes: box.writes, warnings: box.Warnings, required: sets.New[schema.GroupKind](), err: err}
 	_, o.failsInCluster = storedFailure(box.Stored)
 	failsEarly := err != nil && !box.composed
-	o.stopped = !w.kinds[key.Kind].isClaim && (failsEarly || isPaused(box.Stored))
+	if !w.kinds[key.Kind].isClaim {
+		o.stopped = failsEarly || isPaused(box.Stored)
+	}
 	for kind := range box.requiredKinds.Range {
 		o.required.Insert(kind.(schema.GroupKind))
 	}

@@ -79,8 +79,10 @@ func (b *Sandbox) previewDeletion(ctx context.Context) error {
 
 func (b *Sandbox) newRequest() *composer.Request {
 	config := b.walk.config.Composite
-	config.Definition, config.Scope = b.Definition.Name, b.Definition.GetScope()
-	if config.Mode = cmp.Or(config.Mode, model.Preview); b.isRehearsal() {
+	config.Definition = b.Definition.Name
+	config.Scope = b.Definition.GetScope()
+	config.Mode = cmp.Or(config.Mode, model.Preview)
+	if b.isRehearsal() {
 		config.Mode = model.Rehearsal
 	}
 	clients := cluster.Clients{Cache: proposedReader{config.Cache, b}, Dynamic: b.Client(), Applier: apply.NewApplier(b.Client()), Runner: config.Runner}
@@ -91,14 +93,16 @@ func (b *Sandbox) newRequest() *composer.Request {
 
 // selectRevision selects the revision, and reports if it is not that of a proposed Composition.
 func (b *Sandbox) selectRevision(ctx context.Context, r *composer.Request) (err error) {
-	x, s := &r.Client.XR, &r.Values.Selection
+	x := &r.Client.XR
+	s := &r.Values.Selection
 	last := x.As(cmp.Or(b.Stored, b.Object)).CompositionRevisionRef()
 	in := selection.Input{Settings: x.Job().Settings, XR: x.Latest, Last: last, Revision: b.walk.revisions[b.key]}
 	*s, err = selection.Select(ctx, r.Client.Cache, in)
 	if policy, _ := selection.PolicyOf(ctx, b.walk.config.Composite.Cache, s.Composition); policy != nil && b.ignoresPolicyOf(s.Composition) {
 		b.governed = s.Composition
 	}
-	if x.Unrecorded = s.DeletionPolicy; err != nil {
+	x.Unrecorded = s.DeletionPolicy
+	if err != nil {
 		return err
 	}
 	if message := report.IgnoredCompositionRef(*s); message != "" {
@@ -110,7 +114,10 @@ func (b *Sandbox) selectRevision(ctx context.Context, r *composer.Request) (err 
 		in.XR = x.Latest.Fork()
 		in.XR.SetCompositionRevisionRef("")
 		*s, err = selection.Select(ctx, r.Client.Cache, in)
-		if x.Latest, x.Unrecorded, s.Reselected = in.XR, s.DeletionPolicy, false; err != nil {
+		x.Latest = in.XR
+		x.Unrecorded = s.DeletionPolicy
+		s.Reselected = false
+		if err != nil {
 			return err
 		}
 		x.Latest.SetCompositionRevisionRef(s.Revision.Name)
@@ -139,16 +146,20 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 	if b.walk.predictsCrossplane() {
 		compose = b.composeAsCrossplane
 	}
-	t, err := &r.Values, compose(ctx, r)
+	t := &r.Values
+	err := compose(ctx, r)
 	b.composed = t.Results.Complete
 	b.rules = t.Observed.Rules
-	b.gracePeriod, b.deletions, b.Warnings = t.Job.GracePeriod, t.Plan.Deletions, append(b.Warnings, report.Warnings(t)...)
+	b.gracePeriod = t.Job.GracePeriod
+	b.deletions = t.Plan.Deletions
+	b.Warnings = append(b.Warnings, report.Warnings(t)...)
 	b.publicNames = t.PublicNames()
 	b.addPublicInputs(t)
 	if !t.Results.Complete || b.Stored == nil {
 		return err
 	}
-	if b.conditionsChange = report.ChangesConditions(r.Client.XR.Before, t); !t.Job.XR.IsDeleting() {
+	b.conditionsChange = report.ChangesConditions(r.Client.XR.Before, t)
+	if !t.Job.XR.IsDeleting() {
 		err = errors.Join(err, report.DryRun(ctx, r.Client, t))
 	}
 	if !b.isRehearsal() {
@@ -164,7 +175,8 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 
 // listProtected reports the resources that Crossplane would delete after an omission, and the operator would keep.
 func (b *Sandbox) listProtected(t *model.Values) {
-	x, composition := t.Job.XR, t.Selection.Composition
+	x := t.Job.XR
+	composition := t.Selection.Composition
 	for _, r := range t.Results.Resources {
 		if r.Object != nil && !x.IsDeleting() &&
 			t.Observed.Rules.Classify(protect.Subject{Object: r.Object, XR: x.Unstructured, ResourceName: r.Name}) == protect.Protected {

@@ -129,7 +129,8 @@ func (r *proposer) define(ctx context.Context, p *proposal, crd *extv1.CustomRes
 	if err := r.local.Define(crd); err != nil {
 		return invalidf("%v", err)
 	}
-	before, after := servedVersions(p.before), servedVersions(p.after)
+	before := servedVersions(p.before)
+	after := servedVersions(p.after)
 	for _, version := range sets.List(before.Union(after)) {
 		gvk := schema.GroupVersionKind{Group: crd.Spec.Group, Version: version, Kind: crd.Spec.Names.Kind}
 		present, err := r.discover(ctx, gvk)

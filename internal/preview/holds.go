@@ -44,7 +44,8 @@ func (w *walk) addVerdicts() {
 		for j := range r.Changes {
 			c := &r.Changes[j]
 			if d, ok := decided[keyOfReference(c.ObjectReference)]; ok && c.Type == ChangeRemoved {
-				c.Effect, c.Holds = d.Effect, d.Holds
+				c.Effect = d.Effect
+				c.Holds = d.Holds
 			}
 		}
 	}
@@ -58,9 +59,11 @@ func (w *walk) shareOmissions() {
 		w.results[i].facts.Now = now
 	}
 	for _, from := range w.results {
-		uid, starts := from.facts.Next.XR.UID, hold.ProtectedStarts(from.facts)
+		uid := from.facts.Next.XR.UID
+		starts := hold.ProtectedStarts(from.facts)
 		for _, to := range w.results {
-			if delete(to.facts.Elsewhere, uid); to.facts.Window > 0 && to.facts.Elsewhere != nil && to.facts.Root == from.facts.Root {
+			delete(to.facts.Elsewhere, uid)
+			if to.facts.Window > 0 && to.facts.Elsewhere != nil && to.facts.Root == from.facts.Root {
 				to.facts.Elsewhere[uid] = starts
 			}
 		}

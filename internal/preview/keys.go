@@ -21,7 +21,10 @@ func (s *session) lostKeys(ctx context.Context, c change, owner *unstructured.Un
 		return nil
 	}
 	keys := protect.LostKeys(c.before, c.after)
-	if len(keys) == 0 || !s.isProtected(ctx, c.before, owner) && !s.isProtected(ctx, c.after, owner) {
+	if len(keys) == 0 {
+		return nil
+	}
+	if !s.isProtected(ctx, c.before, owner) && !s.isProtected(ctx, c.after, owner) {
 		return nil
 	}
 	for i, key := range keys {

@@ -79,7 +79,8 @@ func installsKinds(kind schema.GroupKind) bool {
 
 // changesAny reports whether the change affects one of the top-level fields.
 func (c change) changesAny(fields ...string) bool {
-	before, after := editable(c.before), editable(c.after)
+	before := editable(c.before)
+	after := editable(c.after)
 	return slices.ContainsFunc(fields, func(name string) bool { return !reflect.DeepEqual(before[name], after[name]) })
 }
 

@@ -131,7 +131,8 @@ func (r reader) List(ctx context.Context, namespace string, match map[string]str
 	})
 	selector := labels.SelectorFromValidatedSet(match)
 	for key, c := range r.overlay {
-		inScope := key.Kind == r.Kind().GVK.GroupKind() && (namespace == "" || namespace == key.Namespace)
+		inNamespace := namespace == "" || namespace == key.Namespace
+		inScope := key.Kind == r.Kind().GVK.GroupKind() && inNamespace
 		if inScope && c.after != nil && selector.Matches(labels.Set(c.after.GetLabels())) {
 			addSecrets(r.secrets, c.after)
 			found = append(found, inVersion(c.after, r.Kind().GVK))

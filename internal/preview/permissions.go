@@ -25,7 +25,8 @@ func (t *Takeover) checkWatch(informer *store.Informer, namespace string) error 
 	if t == nil {
 		return nil
 	}
-	kind, watched := informer.Kind(), informer.Policy().Selection.Namespaces
+	kind := informer.Kind()
+	watched := informer.Policy().Selection.Namespaces
 	switch {
 	case len(watched) == 0 || !kind.Namespaced:
 		watched = []string{""}

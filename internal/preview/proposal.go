@@ -135,7 +135,8 @@ func (s *session) propose(ctx context.Context) []*proposal {
 
 // proposalsOf ends with the deletion of each manifest of the base that has changed. See locateAll.
 func proposalsOf(request *Request) (proposals []*proposal) {
-	head, base := indexManifests(request.Apply), indexManifests(request.Base)
+	head := indexManifests(request.Apply)
+	base := indexManifests(request.Base)
 	for i, manifest := range request.Apply {
 		p := &proposal{manifest: &unstructured.Unstructured{Object: editable(manifest)}, unchanged: base.has(manifest)}
 		if prefix := manifest.GetGenerateName(); prefix != "" && manifest.GetName() == "" {
@@ -200,7 +201,8 @@ func (r *proposer) addAll(ctx context.Context, proposals []*proposal) {
 func (r *proposer) locateAll(ctx context.Context, proposals []*proposal) (located []*proposal) {
 	byKey := map[objectKey]*proposal{}
 	for _, p := range proposals {
-		if p.err = r.locate(ctx, p); p.client == nil {
+		p.err = r.locate(ctx, p)
+		if p.client == nil {
 			continue
 		}
 		key := keyOf(p.manifest)

@@ -217,7 +217,8 @@ func (b *Sandbox) withoutDeletedRefs() xr.XR {
 // withoutBookkeeping omits the fields of an XR or claim that depend on the time or on other
 // controllers, and the finalizers, which a sandbox does not merge.
 func withoutBookkeeping(obj *unstructured.Unstructured) map[string]any {
-	view, status := withoutStatus(obj), onlyStatus(obj)["status"].(map[string]any)
+	view := withoutStatus(obj)
+	status := onlyStatus(obj)["status"].(map[string]any)
 	unstructured.RemoveNestedField(view, "metadata", "finalizers")
 	delete(status, "claimConditionTypes")
 	delete(status, "connectionDetails")
@@ -229,7 +230,10 @@ func withoutBookkeeping(obj *unstructured.Unstructured) map[string]any {
 // reconciles, it omits what the engines write differently to the XR without an effect: the annotations that keep Argo CD
 // from pruning it, and the marks of a Usage of the claim, which only Crossplane copies.
 func (w *walk) viewOfOthers(box *Sandbox) func(*unstructured.Unstructured) map[string]any {
-	if k := w.kinds[box.key.Kind]; k == nil || !k.isClaim || w.takeover == nil && !w.predictsCrossplane() {
+	if k := w.kinds[box.key.Kind]; k == nil || !k.isClaim {
+		return withoutStatus
+	}
+	if w.takeover == nil && !w.predictsCrossplane() {
 		return withoutStatus
 	}
 	return func(obj *unstructured.Unstructured) map[string]any {

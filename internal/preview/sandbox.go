@@ -108,8 +108,11 @@ func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeli
 		b.requiredKinds.Store(r.Reference.GVK.GroupKind(), true)
 	}
 	informer, confinedTo, err := b.walk.view.RequireConfined(b.key.NamespacedName, r)
-	if b.track(r.Reference, informer); err != nil || confinedTo != "" {
-		err = cmp.Or(b.walk.redactWithheld(ctx, r.Reference), err)
+	b.track(r.Reference, informer)
+	if err != nil || confinedTo != "" {
+		if redactErr := b.walk.redactWithheld(ctx, r.Reference); redactErr != nil {
+			return nil, redactErr
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -134,7 +137,8 @@ func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeli
 // Depend implements cluster.Host.
 func (b *Sandbox) Depend(_ context.Context, composed dependency.Reference) (cluster.Objects, error) {
 	informer, err := b.walk.view.Depend(composed)
-	if b.track(composed, informer); err != nil {
+	b.track(composed, informer)
+	if err != nil {
 		return nil, err
 	}
 	if err := b.walk.takeover.checkWatch(informer, composed.Namespace); err != nil {
@@ -185,7 +189,9 @@ func (b *Sandbox) collectGarbage(ctx context.Context) error {
 			continue
 		}
 		obj, err := b.read(ctx, ref)
-		firstErr = cmp.Or(firstErr, err)
+		if firstErr == nil {
+			firstErr = err
+		}
 		if obj != nil && metav1.IsControlledBy(obj, b.Stored) {
 			b.writes[keyOf(obj)] = deletionOf(obj)
 		}

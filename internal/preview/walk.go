@@ -116,7 +116,10 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	}
 	w.visited.Insert(key)
 	path = append(slices.Clip(path), r.XR)
-	err = cmp.Or(context.Cause(ctx), w.checkNesting(path))
+	err = context.Cause(ctx)
+	if err == nil {
+		err = w.checkNesting(path)
+	}
 	if err == nil {
 		err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
 	}
@@ -174,7 +177,8 @@ func (w *walk) checkNesting(path []queryv1alpha1.ObjectReference) error {
 	for i, o := range path {
 		names[i] = o.Kind + "/" + o.Name
 	}
-	depth, limit := len(path)-1, cmp.Or(w.request.MaxNestedDepth, DefaultMaxNestedDepth)
+	depth := len(path) - 1
+	limit := cmp.Or(w.request.MaxNestedDepth, DefaultMaxNestedDepth)
 	switch {
 	case slices.Contains(path[:depth], path[depth]):
 		return fmt.Errorf("the XRs compose each other in a cycle: %s", strings.Join(names, " -> "))
@@ -216,19 +220,24 @@ func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed [
 		addSecrets(w.secrets, c.before, c.after)
 		addPublicNames(w.secrets, c.before, c.after)
 	}
-	if r.Skipped, r.Protected, r.governed = box.skipped, box.protected, box.governed; box.deletions != nil {
+	r.Skipped = box.skipped
+	r.Protected = box.protected
+	r.governed = box.governed
+	if box.deletions != nil {
 		r.facts = box.deletions.Facts
 	}
 	for _, warning := range box.Warnings {
 		r.Warnings = append(r.Warnings, w.secrets.TextExcept(warning, box.publicNames...))
 	}
-	ownView, otherView := onlyStatus, w.viewOfOthers(box)
+	ownView := onlyStatus
+	otherView := w.viewOfOthers(box)
 	if w.takeover != nil {
 		ownView = withoutBookkeeping
 		box.recordOwnChange()
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(box.writes), compareKeys) {
-		c, view := w.withDelay(box, box.writes[key]), otherView
+		c := w.withDelay(box, box.writes[key])
+		view := otherView
 		if key == box.key {
 			view = ownView
 		}
@@ -245,7 +254,8 @@ func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed [
 			w.sharers = append(w.sharers, box.sharerFor(c))
 		}
 		if key != box.key {
-			w.overlay[key], changed = c, append(changed, key)
+			w.overlay[key] = c
+			changed = append(changed, key)
 		}
 	}
 	order := []ChangeType{ChangeRemoved, ChangeModified, ChangeAdded}
@@ -260,7 +270,8 @@ func (w *walk) withDelay(box *Sandbox, c change) change {
 	if c.after != nil {
 		return c
 	}
-	c.delay, c.cascades = joinReasons(c.delay, w.deletionDelay(box)), box.Object == nil
+	c.delay = joinReasons(c.delay, w.deletionDelay(box))
+	c.cascades = box.Object == nil
 	return c
 }
 
@@ -294,7 +305,8 @@ func addSecrets(secrets *redact.Redactor, objects ...*unstructured.Unstructured)
 
 // describe returns the redacted form of a change, or false if the view of the object is unchanged.
 func describe(c change, view func(*unstructured.Unstructured) map[string]any, secrets *redact.Redactor) (ResourceChange, bool) {
-	before, after := view(c.before), view(c.after)
+	before := view(c.before)
+	after := view(c.after)
 	if reflect.DeepEqual(before, after) {
 		return ResourceChange{}, false
 	}
@@ -307,7 +319,8 @@ func describe(c change, view func(*unstructured.Unstructured) map[string]any, se
 	case c.before == nil:
 		out.Type = ChangeAdded
 	case c.after == nil:
-		out.Type, out.Effect = ChangeRemoved, string(model.EffectOf(c.before))
+		out.Type = ChangeRemoved
+		out.Effect = string(model.EffectOf(c.before))
 		if c.cascades {
 			out.Effect = string(model.CascadeEffectOf(c.before))
 		}
