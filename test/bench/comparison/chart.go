@@ -47,7 +47,7 @@ func Chart(results []*Result) []byte {
 	rows := c.measuredRows()
 	rowHeight := 62 + barPitch*len(c.columns)
 	height := header + rowHeight*len(rows) + footer
-	const title = "Composing resources, scheduling and installing a provider"
+	const title = "Time and cost of the same workloads"
 	c.addf(`<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="%[2]d" viewBox="0 0 %[1]d %[2]d" role="img" `+
 		`font-family="Helvetica, Arial, sans-serif" font-size="13" fill="#1f2328">`, chartWidth, height)
 	c.addf("<title>%s</title>\n%s", title, style)
