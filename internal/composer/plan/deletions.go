@@ -23,8 +23,8 @@ const unknownRetryDelay = 15 * time.Second
 
 // An omission is an undesired object with the facts about it, and the verdict on its deletion.
 type omission struct {
-	// nodes has the object, followed by those below it. So have the Objects of facts, and the Resources of
-	// the verdict unless facts.Unknown is set.
+	// nodes has the object, followed by those below it. An index of nodes is also valid for
+	// facts.Objects and, unless facts.Unknown is set, for Verdict.Resources.
 	nodes []*model.Node
 	facts model.Candidate
 	model.Verdict
@@ -60,7 +60,8 @@ func (p *planner) decideInTime(facts model.DeletionFacts) model.Decision {
 	queue := &p.Memory.Deletions
 	p.addGracePeriods(facts.Candidates)
 	decision := hold.Decide(facts)
-	// No crash must hide a deletion from a rollout. A teardown must not depend on a writable status.
+	// A deletion waits until the status lists it, so that a rollout sees it even after a crash.
+	// A teardown does not wait, because it must finish even if the status cannot be written.
 	unlisted := slices.DeleteFunc(dueOf(facts, decision), p.listedInStatus().Has)
 	if len(unlisted) > 0 && !facts.Teardown {
 		p.wakeIn(minDelay)
@@ -140,7 +141,8 @@ func (p *planner) nestedWithHolds() (nested []xr.XR) {
 	return nested
 }
 
-// endsTeardown applies the checks of a deletion to the pipeline run that ends a teardown.
+// endsTeardown reports whether the finalizer may be removed, which is verified like a deletion.
+// It sets deletions.EndDelayed if a watch is behind.
 func (p *planner) endsTeardown(deletions *model.Deletions) (ends bool) {
 	if !p.Job.XR.IsDeleting() || p.Job.IsPreview() {
 		return false

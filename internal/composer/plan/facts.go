@@ -59,7 +59,7 @@ func conditionOf(obj *unstructured.Unstructured, conditionType string) commonv1.
 
 // treeOf returns the undesired object and what is below it. A teardown does not look below.
 func (p *planner) treeOf(o *model.Observation) model.Tree {
-	if tree, ok := p.around.Leaving[o.Object.GetUID()]; ok {
+	if tree, ok := p.surroundings.Leaving[o.Object.GetUID()]; ok {
 		return tree
 	}
 	return model.Tree{Nodes: []*model.Node{{Observation: o}}}
@@ -79,16 +79,16 @@ func (p *planner) candidateFor(o *model.Observation) model.Candidate {
 		Incomplete: p.incompleteFor(o), HeldInBackup: o.Restored && o.IsMarkedHeld(),
 		Unknown: unknown("the resources below a nested XR or claim, all of which stay", tree.Err),
 	}
-	held := map[types.UID]xr.HoldReason{}
+	heldByNested := map[types.UID]xr.HoldReason{} // A nested XR precedes the objects that it holds.
 	for _, n := range tree.Nodes {
 		object := p.objectFor(n)
-		object.Reason = held[object.UID]
+		object.Reason = heldByNested[object.UID]
 		if n.Parent != nil {
 			object.Below = o.Object.GetUID()
 		}
 		c.Objects = append(c.Objects, object)
 		for _, r := range cmp.Or(xr.Of(n.Object).OwnHold(), &xr.Hold{}).Resources {
-			held[r.UID] = r.Reason
+			heldByNested[r.UID] = r.Reason
 		}
 	}
 	listed := p.Job.Hold.Resource(o.Object.GetUID())
@@ -151,16 +151,16 @@ func (p *planner) addRemaining(in *model.DeletionFacts) {
 	p.addDesired(in)
 	in.Root = p.Job.XR.GetUID()
 	in.Reverted = slices.ContainsFunc(p.staying(), p.isReverted)
-	for _, ancestor := range p.around.Ancestors.Objects {
+	for _, ancestor := range p.surroundings.Ancestors.Objects {
 		in.Root = ancestor.Object.GetUID()
 		in.Confirmed = append(in.Confirmed, xr.PruneEntries(ancestor.Object)...)
 	}
 	in.Elsewhere = map[types.UID][]time.Time{}
 	for _, c := range in.Candidates {
-		p.addOmissions(in, p.around.Leaving[c.Objects[0].UID].Nodes)
+		p.addOmissions(in, p.surroundings.Leaving[c.Objects[0].UID].Nodes)
 	}
-	p.addOmissions(in, p.around.Remaining.Nodes)
-	for _, n := range p.around.Remaining.Nodes {
+	p.addOmissions(in, p.surroundings.Remaining.Nodes)
+	for _, n := range p.surroundings.Remaining.Nodes {
 		if !p.isPausedElsewhere(n) {
 			in.Remaining.Add(p.sharerFor(n, protect.ExternalOf(n.Object)))
 		}
@@ -199,7 +199,7 @@ func (p *planner) sharerFor(n *model.Node, external protect.External) model.Shar
 
 // addUncomposed adds the object if it is an XR or claim. A preview waits for none.
 func (p *planner) addUncomposed(in *model.DeletionFacts, ref dependency.Reference, createdAt time.Time) {
-	if p.Job.IsPreview() || !model.IsCustom(ref) || !p.around.Definitions.Defines(ref.GVK.GroupKind()) {
+	if p.Job.IsPreview() || !model.IsCustom(ref) || !p.surroundings.Definitions.Defines(ref.GVK.GroupKind()) {
 		return
 	}
 	cause := fmt.Sprintf("%s/%s has yet to compose its resources, which may need them. If this persists, check the Synced conditions of both objects", ref.GVK.Kind, ref.Name)
@@ -228,7 +228,7 @@ func (p *planner) addOmissions(in *model.DeletionFacts, nodes []*model.Node) {
 			continue
 		}
 		x := xr.Of(n.Object)
-		in.Window = max(in.Window, p.around.GracePeriods[x.CompositionRevisionRef()])
+		in.Window = max(in.Window, p.surroundings.GracePeriods[x.CompositionRevisionRef()])
 		for _, d := range x.Records().Deletions {
 			dataExists := d.State != xr.DeletionDone || d.Effect == xr.EffectOrphans
 			if d.Of == "" && d.Protected && dataExists {
@@ -249,7 +249,7 @@ func (p *planner) addUnknown(in model.DeletionFacts) {
 	for i := range in.Candidates {
 		c := &in.Candidates[i]
 		if slices.ContainsFunc(c.Objects, mayHaveData) || in.Previous.Lists(c.Objects[0].UID) {
-			cause := unknown("the other resources under its root XR", p.around.Remaining.Err)
+			cause := unknown("the other resources under its root XR", p.surroundings.Remaining.Err)
 			c.Unknown = cmp.Or(c.Unknown, cause)
 		}
 		c.Incomplete = cmp.Or(c.Incomplete, incomplete)
@@ -261,8 +261,8 @@ func (p *planner) addUnknown(in model.DeletionFacts) {
 // change that has not reached its CRDs. A rehearsal finds none, because the status of the XRDs is Crossplane's.
 func (p *planner) pendingDefinition() (incomplete, unknownXRD string) {
 	pending := map[schema.GroupKind]string{}
-	for i := range p.around.Definitions {
-		d := &p.around.Definitions[i]
+	for i := range p.surroundings.Definitions {
+		d := &p.surroundings.Definitions[i]
 		if d.Name == p.Job.XRD.Name {
 			d = p.Job.XRD // The pipeline ran under this version, which a preview may have proposed.
 		}
@@ -283,7 +283,7 @@ func (p *planner) pendingDefinition() (incomplete, unknownXRD string) {
 		incomplete = fmt.Sprintf("the latest change to XRD %q has not taken effect. The XRD's Established condition has the cause. "+
 			"Before you revert the XRD, revert any Composition that changed with it", xrd)
 	}
-	return incomplete, unknown("whether the XRD of an XR above it has a pending change", p.around.Ancestors.Err)
+	return incomplete, unknown("whether the XRD of an XR above it has a pending change", p.surroundings.Ancestors.Err)
 }
 
 // schemaSources returns the objects whose fields can reach the pipeline: the XR, what it requires or
@@ -296,7 +296,7 @@ func (p *planner) schemaSources() []dependency.Reference {
 	for _, o := range p.Observed.Composed {
 		refs = append(refs, o.Ref)
 	}
-	for _, ancestor := range p.around.Ancestors.Objects {
+	for _, ancestor := range p.surroundings.Ancestors.Objects {
 		refs = append(refs, model.ParentRef(ancestor.Object))
 		refs = append(refs, model.StoredRefs(ancestor.Object)...)
 	}

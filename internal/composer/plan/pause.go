@@ -17,10 +17,11 @@ import (
 // The XR that holds an object pauses it, at any depth. The XR that controls the object resumes it, so a
 // pause also ends if the holder or its status is lost.
 
-// syncSharers keeps held managed resources from enforcing their old spec on a shared external resource.
-// It resumes those that are about to be destroyed, because resumeDeleted would orphan them, and reports
-// whether there was none. A teardown does not look for sharers, so it orphans all that is paused.
-func (p *planner) syncSharers(o omission) (steps []model.Step, ready bool) {
+// pauseOrResumeSharers pauses held managed resources, so that they do not enforce their old spec on
+// a shared external resource. It resumes those that are about to be destroyed, because resumeDeleted
+// would orphan them. ready is false if it resumes any. A teardown does not look for sharers, so it
+// orphans all that is paused.
+func (p *planner) pauseOrResumeSharers(o omission) (steps []model.Step, ready bool) {
 	ready = true
 	for i, n := range o.nodes {
 		r := o.Resources[i]
@@ -69,14 +70,16 @@ func (p *planner) resume(o *model.Observation) ([]model.Write, error) {
 		return resumeDeleted(o), nil
 	case desired == nil:
 		return nil, nil
-	case p.hasMark(o): // The event of this write leads to the next.
+	case p.hasMark(o): // This write enqueues the XR, whose next reconcile ends any pause.
 		return []model.Write{update(o, model.MetadataPatch("annotations", map[string]any{v1.AnnotationHeld: nil, v1.AnnotationDetached: nil}))}, nil
-	case p.isHeldFromAbove(o), p.around.Ancestors.Err != nil:
-		return nil, p.around.Ancestors.Err
+	case p.surroundings.Ancestors.Err != nil:
+		return nil, p.surroundings.Ancestors.Err
+	case p.isHeldFromAbove(o):
+		return nil, nil
 	}
-	writes := []model.Write{{Op: model.VerifyXR, Object: o}} // Its deletion may have ended the ancestor's hold.
-	bound := p.around.Bound[o.Object.GetUID()]
-	for _, x := range bound.Objects { // No XR controls that of a nested claim.
+	writes := []model.Write{{Op: model.VerifyXR, Object: o}} // The XR's deletion may have ended the ancestor's hold.
+	bound := p.surroundings.Bound[o.Object.GetUID()]
+	for _, x := range bound.Objects { // The XR of a nested claim has no parent XR to resume it.
 		if model.Owns(o.Object, x.Object) && xr.IsPausedByHold(x.Object) {
 			writes = append(writes, update(x, identity.PausePatch(false)))
 		}
@@ -86,7 +89,7 @@ func (p *planner) resume(o *model.Observation) ([]model.Write, error) {
 
 // isHeldFromAbove also reports true during a deletion, which ends the hold but not the need to orphan.
 func (p *planner) isHeldFromAbove(o *model.Observation) bool {
-	return p.Job.XR.IsDeleting() || slices.ContainsFunc(p.around.Ancestors.Objects, func(a *model.Observation) bool {
+	return p.Job.XR.IsDeleting() || slices.ContainsFunc(p.surroundings.Ancestors.Objects, func(a *model.Observation) bool {
 		return xr.Of(a.Object).IsDeleting() || xr.Of(a.Object).OwnHold().Lists(o.Object.GetUID())
 	})
 }

@@ -36,15 +36,19 @@ type Input struct {
 // A planner derives one plan.
 type planner struct {
 	Input
+	// Match provides Apply, Delete and References, before any hold applies.
 	*identity.Match
 
-	// around is never nil. wait collects what the parts of the plan wait for.
-	around *model.Surroundings
-	wait   waiting
+	// surroundings is never nil. wait collects what the parts of the plan wait for.
+	surroundings *model.Surroundings
+	wait         waiting
 }
 
 // Make returns the plan of an XR whose pipeline has completed. It fails if applying the desired state could
 // duplicate a resource, exceed a limit, or change the address of a protected resource.
+//
+// A plan with Needs or Irreversible has no writes. The caller must supply the Surroundings or the
+// Verification, and call Make again.
 func Make(in Input) (model.Plan, error) {
 	match, err := identity.MatchOf(in.Desired.Draft, in.Observed.State)
 	if err != nil {
@@ -53,19 +57,19 @@ func Make(in Input) (model.Plan, error) {
 	if limit := in.Job.MaxResources; limit > 0 && len(match.Refs) > limit { // The observe stage would reject the references.
 		return model.Plan{Memory: in.Memory}, fmt.Errorf("the XR would have more than %d composed resources: split it into nested XRs, or raise --max-composed-resources", limit)
 	}
-	p := &planner{Input: in, Match: match, around: cmp.Or(in.Surroundings, &model.Surroundings{})}
+	p := &planner{Input: in, Match: match, surroundings: cmp.Or(in.Surroundings, &model.Surroundings{})}
 	updates := p.overwrites()
 	checked := p.checkAddresses(updates)
 	if err := guard.Refuse(checked.refusals); err != nil {
 		return model.Plan{Memory: in.Memory}, err
 	}
 	undesired := p.undesired()
-	overwrites := p.mayBeDestructive(updates)
-	if needs := p.needs(undesired, overwrites); needs != nil && in.Surroundings == nil {
+	destructive := p.mayBeDestructive(updates)
+	if needs := p.needs(undesired, destructive); needs != nil && in.Surroundings == nil {
 		return model.Plan{Needs: needs, Memory: in.Memory}, nil
 	}
 
-	guards := model.Guards{Updates: p.decideUpdates(overwrites), KeepsNames: checked.keepsNames}
+	guards := model.Guards{Updates: p.decideUpdates(destructive), KeepsNames: checked.keepsNames}
 	deletions, omissions := p.decideDeletions(undesired)
 	ends := p.endsTeardown(deletions)
 	if irreversible := p.wait.irreversible; irreversible != nil {
@@ -95,7 +99,7 @@ func Make(in Input) (model.Plan, error) {
 
 // AsCrossplane returns the writes that Crossplane would make for the values from run.AsCrossplane. It holds nothing.
 func AsCrossplane(v *model.Values) model.Plan {
-	p := &planner{Input: Input{Values: v}, Match: identity.MatchAsCrossplane(v.Desired.Draft, &v.Observed.State), around: &model.Surroundings{}}
+	p := &planner{Input: Input{Values: v}, Match: identity.MatchAsCrossplane(v.Desired.Draft, &v.Observed.State), surroundings: &model.Surroundings{}}
 	return model.Plan{Removals: p.deleteAll(p.Delete), References: p.References, Apply: p.Apply, Secret: p.connectionSecret()}
 }
 
@@ -117,8 +121,8 @@ func (p *planner) staying() []*model.Observation {
 }
 
 // needs returns nil if the XR's own objects suffice. A teardown is consent to all deletions, whatever is below them.
-func (p *planner) needs(undesired []*model.Observation, overwrites []model.Overwrite) *model.Needs {
-	needs := model.Needs{Updates: overwrites}
+func (p *planner) needs(undesired []*model.Observation, destructive []model.Overwrite) *model.Needs {
+	needs := model.Needs{Updates: destructive}
 	if len(undesired) > 0 && !p.Job.XR.IsDeleting() {
 		needs.Undesired = undesired
 		needs.Staying = p.staying()
@@ -177,9 +181,13 @@ func (p *planner) dependencies(secret *model.Resource) []dependency.Reference {
 	return refs
 }
 
-// endsReselection removes the mark once it keeps nothing. It waits until all resources are ready,
-// because a pipeline with several stages may drop a resource only when its replacement is.
+// endsReselection reports whether to remove the XR's reselection mark, which holds no deletion.
+// It waits until all resources are ready, because a pipeline with several stages may drop a
+// resource only when its replacement is.
 func (p *planner) endsReselection(deletions *model.Deletions) bool {
-	return p.Job.XR.IsReselected() && len(deletions.Verdicts)+len(p.Desired.Pipeline.Withheld) == 0 && p.Desired.Draft.IsReady() &&
-		!slices.ContainsFunc(p.Apply, func(res *model.Resource) bool { return !res.Ready })
+	if !p.Job.XR.IsReselected() || len(deletions.Verdicts) > 0 || len(p.Desired.Pipeline.Withheld) > 0 {
+		return false
+	}
+	isUnready := func(res *model.Resource) bool { return !res.Ready }
+	return p.Desired.Draft.IsReady() && !slices.ContainsFunc(p.Apply, isUnready)
 }

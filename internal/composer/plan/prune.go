@@ -27,10 +27,11 @@ import (
 // detach Secrets. The deletion therefore follows a read of every change, and an interrupted preparation continues
 // where it stopped.
 func (p *planner) prepare(o omission) (steps []model.Step, ready bool) {
-	steps, ready = p.syncSharers(o)
+	steps, ready = p.pauseOrResumeSharers(o)
 	if !ready || !o.IsDue() || !o.NeedsConsent {
 		return steps, ready
 	}
+	// First stop the nested XRs above each object to orphan, which would undo the writes below.
 	aboveOrphan := o.above(func(r xr.HeldResource) bool { return r.Effect == xr.EffectOrphans })
 	aboveData := o.above(func(r xr.HeldResource) bool { return r.Effect == xr.EffectDestroys && r.Reason == xr.HoldProtected })
 	for _, n := range o.nodes {
@@ -93,8 +94,9 @@ func stopPipeline(o *model.Observation, destroysData bool) (writes []model.Write
 	return []model.Write{write}, false, nil
 }
 
-// orphan returns the next write that keeps the data of an object. The last one keeps the Secret of a managed
-// resource, which may be the only copy of a generated password. A detached object is absent from the next decision.
+// orphan returns the next write that keeps the data of an object. A managed resource takes two:
+// Orphan, and then DetachSecret, because its Secret may be the only copy of a generated password.
+// Any other object takes one Detach, after which it is absent from the next decision.
 func orphan(o *model.Observation) (model.Write, error) {
 	_, isManaged := protect.OrphanSpec(o.Object)
 	switch orphans := protect.Orphans(o.Object); {
@@ -113,9 +115,9 @@ const waveDelay = 10 * time.Second
 
 // The waves of a prune. Every other deletion is in the first.
 const (
-	waveFirst = iota
-	waveData
-	waveLast
+	waveFirst = iota // Usages, and managed resources and XRs that destroy no protected data
+	waveData         // managed resources and XRs that destroy protected data
+	waveLast         // other objects, such as Secrets
 )
 
 // inWaves deletes the due objects. Those of a confirmed hold go in three waves: managed resources and
@@ -156,7 +158,7 @@ func waveOf(held *xr.Hold, o *model.Observation) int {
 // does for its network, or the using object of a Usage.
 func (p *planner) withoutCredentials(deletions *model.Deletions, confirmed []*model.Observation) []*model.Observation {
 	isHeld := func(o *model.Observation) bool { return deletions.Hold.Lists(o.Object.GetUID()) }
-	waits := slices.ContainsFunc(p.around.Referenced, func(n *model.Node) bool { return isBeingPruned(n, deletions.Facts.Confirmed) })
+	waits := slices.ContainsFunc(p.surroundings.Referenced, func(n *model.Node) bool { return isBeingPruned(n, deletions.Facts.Confirmed) })
 	using := sets.New[string]()
 	for _, o := range p.Delete {
 		wasHeld := isHeld(o) || o.IsMarkedHeld()

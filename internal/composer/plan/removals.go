@@ -21,17 +21,17 @@ import (
 // deletions, and deletes what is due. It deletes no object that a user has confirmed until all of those that are due
 // are prepared.
 func (p *planner) removals(deletions *model.Deletions, omissions []omission) (steps []model.Step) {
-	var free, confirmed []*model.Observation
+	var needNoConsent, confirmed []*model.Observation
 	if p.Job.IsPreview() {
 		for _, o := range omissions {
 			if o.facts.Incomplete == "" {
-				free = append(free, o.top())
+				needNoConsent = append(needNoConsent, o.top())
 			}
 		}
-		return p.deleteAll(slices.Concat(free, deletions.Terminating()))
+		return p.deleteAll(slices.Concat(needNoConsent, deletions.Terminating()))
 	}
 	for _, o := range omissions {
-		steps = append(steps, p.keep(o)...)
+		steps = append(steps, p.markOrAdopt(o)...)
 	}
 	prepared := true
 	for _, o := range omissions {
@@ -49,7 +49,7 @@ func (p *planner) removals(deletions *model.Deletions, omissions []omission) (st
 		case o.NeedsConsent:
 			confirmed = append(confirmed, o.top())
 		default:
-			free = append(free, o.top())
+			needNoConsent = append(needNoConsent, o.top())
 		}
 	}
 	if !prepared {
@@ -57,12 +57,12 @@ func (p *planner) removals(deletions *model.Deletions, omissions []omission) (st
 		p.wakeIn(model.RetryDelay)
 	}
 	confirmed = p.withoutCredentials(deletions, confirmed)
-	return append(steps, p.inWaves(deletions, free, confirmed)...)
+	return append(steps, p.inWaves(deletions, needNoConsent, confirmed)...)
 }
 
-// keep ties an undesired object, and its hold, to the XR across a backup and restore. It adopts a restored object
-// only once no hold depends on the fact that it was restored.
-func (p *planner) keep(o omission) []model.Step {
+// markOrAdopt annotates a held object, so that its hold survives a backup and restore. It adopts a
+// restored object only once no hold depends on the fact that it was restored.
+func (p *planner) markOrAdopt(o omission) []model.Step {
 	top := o.top()
 	step := model.Step{Object: top, Failure: fmt.Sprintf("resource %q: cannot update %s, which is no longer desired", top.Name, top.Ref)}
 	switch {
@@ -151,7 +151,7 @@ func usageObject(usage *model.Observation, side string) string {
 // waits for its using object. They therefore stay while that object, or one of its controllers, is on its way
 // out too, so that the used object outlives it. Other kinds keep the labels, which saves a write.
 func (p *planner) detachUsage(o *model.Observation) ([]model.Write, error) {
-	users := p.around.Users[o.Object.GetUID()]
+	users := p.surroundings.Users[o.Object.GetUID()]
 	isLeaving := func(user *model.Observation) bool {
 		return slices.ContainsFunc(p.Delete, func(o *model.Observation) bool { return o.Object.GetUID() == user.Object.GetUID() })
 	}

@@ -35,17 +35,20 @@ func (p *planner) mayBeDestructive(updates []model.Overwrite) (found []model.Ove
 	return found
 }
 
-// decideUpdates returns model.Guards.Updates, and updates the grace periods in the memory.
-func (p *planner) decideUpdates(overwrites []model.Overwrite) map[types.UID]error {
+// decideUpdates returns nil for each destructive update that may be applied now, and otherwise the
+// reason why not. It updates the grace periods in the memory.
+func (p *planner) decideUpdates(destructive []model.Overwrite) map[types.UID]error {
 	verdicts := map[types.UID]error{}
 	periods := &p.Memory.Updates
 	var waiting []types.UID
-	for _, u := range overwrites {
+	for _, u := range destructive {
 		switch uid := u.Live.GetUID(); {
-		case p.around.StillOrphaning.Has(uid):
+		case p.surroundings.StillOrphaning.Has(uid):
 			verdicts[uid] = nil
-		case p.around.Obstacle != nil, p.Job.IsPreview():
-			verdicts[uid] = p.around.Obstacle
+		case p.surroundings.Obstacle != nil:
+			verdicts[uid] = p.surroundings.Obstacle
+		case p.Job.IsPreview():
+			verdicts[uid] = nil
 		case len(p.Desired.Pipeline.Withheld) > 0: // The grace period starts once the pipeline has its input.
 			verdicts[uid] = model.ErrWaiting
 		default:

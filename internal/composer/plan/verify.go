@@ -35,26 +35,32 @@ func (p *planner) wakeIn(delay time.Duration) { p.wakeAt(p.Now.Add(delay)) }
 // verify reports whether writes whose grace periods have ended may happen now. If the input has no verification,
 // it asks for one. A watch that is behind holds only these writes, so it is not an error: lag describes it.
 func (p *planner) verify(periods *model.GracePeriods, due model.Irreversible) (verified bool, lag string) {
-	switch c := p.Verification; {
-	case c == nil:
-		all := cmp.Or(p.wait.irreversible, &model.Irreversible{})
-		all.Deletions = append(all.Deletions, due.Deletions...)
-		all.Updates = append(all.Updates, due.Updates...)
-		if since := periods.DueSince(slices.Concat(due.Deletions, due.Updates), p.Job.GracePeriod); since.After(all.Since) {
-			all.Since = since
-		}
-		p.wait.irreversible = all
+	v := p.Verification
+	if v == nil {
+		p.requestVerification(periods, due)
 		return false, ""
-	case c.Lag != "":
+	}
+	if v.Lag != "" {
 		periods.Stall()
-	default:
-		restarted := periods.Resume(c.At)
-		if c.Current && !restarted {
+	} else {
+		restarted := periods.Resume(v.At)
+		if v.Current && !restarted {
 			return true, ""
 		}
 	}
-	p.wakeAt(p.Verification.At.Add(model.RetryDelay))
-	return false, p.Verification.Lag
+	p.wakeAt(v.At.Add(model.RetryDelay))
+	return false, v.Lag
+}
+
+// requestVerification adds the writes to those that Make returns as Plan.Irreversible.
+func (p *planner) requestVerification(periods *model.GracePeriods, due model.Irreversible) {
+	all := cmp.Or(p.wait.irreversible, &model.Irreversible{})
+	all.Deletions = append(all.Deletions, due.Deletions...)
+	all.Updates = append(all.Updates, due.Updates...)
+	if since := periods.DueSince(slices.Concat(due.Deletions, due.Updates), p.Job.GracePeriod); since.After(all.Since) {
+		all.Since = since
+	}
+	p.wait.irreversible = all
 }
 
 // inputs returns everything that the pipeline and the plan have read, except the XR and its revision.
@@ -63,7 +69,7 @@ func (p *planner) inputs() []dependency.Input {
 	for _, o := range p.Observed.Composed {
 		inputs = append(inputs, dependency.NewInput(model.IdentityOf(o.Ref)))
 	}
-	for _, ref := range slices.Concat(p.Observed.Missing, p.Observed.Related, p.around.Related) {
+	for _, ref := range slices.Concat(p.Observed.Missing, p.Observed.Related, p.surroundings.Related) {
 		inputs = append(inputs, dependency.NewInput(model.IdentityOf(ref)))
 	}
 	return inputs
