@@ -128,16 +128,19 @@ func (a *assessment) includeSharers(verdicts []model.Verdict) {
 	included := sets.New[int]()
 	isSharer := func(o model.ObjectFacts) bool { return held.Has(o.External) }
 	// An included candidate can share another external resource, so repeat until none is added.
-	for before := -1; before != included.Len(); {
-		before = included.Len()
+	for {
+		before := included.Len()
 		for i, c := range a.Candidates {
 			if verdicts[i].NeedsConsent || slices.ContainsFunc(c.Objects, isSharer) {
 				verdicts[i].NeedsConsent = true
 				included.Insert(i)
 				for _, o := range c.Objects {
-					held.Add(model.Sharer{External: guarded(o), Name: o.String()})
+					held.Add(model.Sharer{External: keptExternal(o), Name: o.String()})
 				}
 			}
+		}
+		if included.Len() == before {
+			return
 		}
 	}
 }
@@ -148,7 +151,7 @@ func (a *assessment) findOrphaned() {
 		for _, o := range c.Objects {
 			externalStays := o.Effect == xr.EffectOrphans || a.Remaining.Has(o.External)
 			keepsData := a.isProtected(o) && externalStays
-			if a.isMarked(o) || keepsData {
+			if a.isMarkedToOrphan(o) || keepsData {
 				a.orphaned.Add(model.Sharer{External: o.External, Name: o.String(), Kept: true})
 			}
 		}
@@ -168,7 +171,7 @@ func (a *assessment) verdictOn(c model.Candidate) (v model.Verdict) {
 	for _, o := range c.Objects {
 		r := a.describe(o)
 		v.Resources = append(v.Resources, r)
-		if r.Reason != "" || a.isMarked(o) {
+		if r.Reason != "" || a.isMarkedToOrphan(o) {
 			v.NeedsConsent = true
 		}
 	}
@@ -192,7 +195,7 @@ func (a *assessment) describe(o model.ObjectFacts) xr.HeldResource {
 	if a.Teardown {
 		return r
 	}
-	if a.isMarked(o) {
+	if a.isMarkedToOrphan(o) {
 		r.Effect = xr.EffectOrphans
 	}
 	// Sharing is only a suspicion. It saves data, but must not keep removed access in force.
@@ -246,7 +249,7 @@ func (a *assessment) wasHeldAs(o model.ObjectFacts, reason xr.HoldReason) bool {
 	return o.Reason == reason || a.listed[o.UID].Reason == reason
 }
 
-// isMarked reports whether a user has asked for the object to be orphaned.
-func (a *assessment) isMarked(o model.ObjectFacts) bool {
+// isMarkedToOrphan reports whether a user has asked for the object to be orphaned.
+func (a *assessment) isMarkedToOrphan(o model.ObjectFacts) bool {
 	return o.Effect != xr.EffectDeletes && slices.Contains(o.Prune, xr.OrphanEntry(a.id))
 }

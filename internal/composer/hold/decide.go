@@ -14,8 +14,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// guarded returns the external resource that no other object may destroy while this one is held.
-func guarded(o model.ObjectFacts) protect.External {
+// keptExternal returns the external resource that no other object may destroy while this one is held.
+func keptExternal(o model.ObjectFacts) protect.External {
 	if o.PausedUnprotected {
 		return protect.External{}
 	}
@@ -26,24 +26,28 @@ func guarded(o model.ObjectFacts) protect.External {
 const MaxListed = 1000
 
 // Decide returns the holds of each candidate. It does not modify its input.
+//
+// A model.Hold is one reason why one candidate waits. Decision.Hold is the list of all objects that
+// need consent, with the ID that a user confirms.
 func Decide(in model.DeletionFacts) model.Decision {
 	d := assess(in)
-	var unlisted string
+	var tooManyCause string
 	if d.Hold != nil && len(d.Hold.Resources) > MaxListed {
-		d.Hold = unchangedHold(in)
-		unlisted = fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
+		d.Hold = previousHold(in)
+		tooManyCause = fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
 	}
 	d.Confirmed = d.Hold != nil && slices.Contains(in.Confirmed, d.Hold.ID)
 	for i, c := range in.Candidates {
 		v := &d.Verdicts[i]
 		v.StartedAt = startOf(in, c)
 		v.Released = !v.NeedsConsent && !in.Teardown && in.Previous.Lists(c.Objects[0].UID)
+		// c is a copy, which collects the further reasons to wait for holdsOf.
 		c.InGracePeriod = c.InGracePeriod || v.Released
 		if v.NeedsConsent {
-			c.Unknown = cmp.Or(c.Unknown, unlisted)
+			c.Unknown = cmp.Or(c.Unknown, tooManyCause)
 		} else if !c.InGracePeriod && slices.ContainsFunc(c.Objects, mayBecomeShared) {
 			// Other XRs usually catch up within the grace period, which is not worth a condition.
-			c.Unknown = cmp.Or(c.Unknown, awaited(in, c))
+			c.Unknown = cmp.Or(c.Unknown, uncomposedCause(in, c))
 		}
 		c.Unknown = cmp.Or(c.Unknown, unknownBeside(in, c))
 		v.Holds = holdsOf(c, *v, d.Confirmed)
@@ -67,9 +71,9 @@ func unknownBeside(in model.DeletionFacts, c model.Candidate) string {
 // minCreationWindow allows for the request that creates an XR, if there is no grace period.
 const minCreationWindow = 2 * time.Second
 
-// awaited returns a cause if the change that omitted the candidate may also have created an XR that
+// uncomposedCause returns a cause if the change that omitted the candidate may also have created an XR that
 // will import it. A creation timestamp has whole seconds.
-func awaited(in model.DeletionFacts, c model.Candidate) string {
+func uncomposedCause(in model.DeletionFacts, c model.Candidate) string {
 	for _, x := range in.Uncomposed {
 		if startOf(in, c).Truncate(time.Second).Sub(x.CreatedAt).Abs() <= max(in.Window, minCreationWindow) {
 			return x.Cause
@@ -82,8 +86,8 @@ func mayBecomeShared(o model.ObjectFacts) bool {
 	return o.External.Identity != "" && o.Effect == xr.EffectDestroys && o.Class != protect.Exempt
 }
 
-// unchangedHold returns the previous hold, under a new ID after a revert.
-func unchangedHold(in model.DeletionFacts) *xr.Hold {
+// previousHold returns the previous hold, under a new ID after a revert.
+func previousHold(in model.DeletionFacts) *xr.Hold {
 	if in.Reverted {
 		in.Next.Resources = slices.DeleteFunc(slices.Clone(in.Previous.Resources), func(r xr.HeldResource) bool {
 			top := cmp.Or(r.Below, r.UID)
@@ -124,7 +128,7 @@ func hasReason(v model.Verdict, reason xr.HoldReason) bool {
 }
 
 // spreadHolds gives a candidate the holds of another one that its deletion would harm, or would have
-// to wait for.
+// to wait for. It repeats until nothing changes, because a newly held candidate can keep others.
 func spreadHolds(candidates []model.Candidate, verdicts []model.Verdict) {
 	type keeper struct {
 		link  link
@@ -140,9 +144,12 @@ func spreadHolds(candidates []model.Candidate, verdicts []model.Verdict) {
 		changed = false
 		for i, c := range candidates {
 			for _, l := range waitsFor(c) {
+				if l == (link{}) || !verdicts[i].IsDue() {
+					continue
+				}
 				keepers := kept[l.key()]
 				j := slices.IndexFunc(keepers, func(k keeper) bool { return l == k.link || l.external.MayBe(k.link.external) })
-				if l != (link{}) && j >= 0 && verdicts[i].IsDue() {
+				if j >= 0 {
 					verdicts[i].Holds = keepers[j].holds
 					changed = true
 				}
@@ -171,7 +178,7 @@ func keeps(c model.Candidate, v model.Verdict) []link {
 	}
 	links := make([]link, 0, 3*len(c.Objects))
 	for _, o := range c.Objects {
-		links = append(links, link{external: guarded(o)}, link{using: o.String()}, link{used: o.Used})
+		links = append(links, link{external: keptExternal(o)}, link{using: o.String()}, link{used: o.Used})
 	}
 	return links
 }

@@ -64,6 +64,7 @@ func (l Listing) Deletions() []xr.Deletion {
 			open = append(open, d)
 		}
 	}
+	// An entry is done once its object is gone. One whose object is desired again is dropped.
 	for _, d := range own {
 		d.State = xr.DeletionDone
 		d.Recreated = names.Has(d.ResourceName)
