@@ -76,11 +76,11 @@ type task struct {
 	err     error
 	writes  history.Buffer
 
-	// deferred is true if a guard kept the request from being sent. waiting is true if that was a destructive
-	// update that may still be verified, and unplanned if the plan had not seen it.
-	deferred, waiting, unplanned bool
-	keptName                     bool // the pipeline has stopped setting an external name that stays
-	refusal                      error
+	deferred  bool // a guard kept the request from being sent
+	waiting   bool // it is deferred as a destructive update that may still be verified
+	unplanned bool // it is waiting because the plan had not found it destructive
+	keptName  bool // the pipeline has stopped setting an external name that stays
+	refusal   error
 }
 
 // apply applies every planned resource. It continues after an error, so that a consequent failure

@@ -36,19 +36,19 @@ func (e *executor) guardUpdate(ctx context.Context, t *task, req apply.Request) 
 	if t.deferred || !updateOf(req).IsDestructive() {
 		return req, nil
 	}
-	verdict, planned := e.values.Plan.Guards.Updates[req.Live.GetUID()]
+	obstacle, planned := e.values.Plan.Guards.Updates[req.Live.GetUID()]
 	decided := planned || e.values.Job.IsPreview()
-	if decided && verdict == nil {
+	if decided && obstacle == nil {
 		return req, nil
 	}
 	t.deferred = true
 	t.unplanned = !planned
-	t.waiting = !planned || errors.Is(verdict, model.ErrWaiting)
+	t.waiting = !planned || errors.Is(obstacle, model.ErrWaiting)
 	if t.waiting {
 		return req, nil
 	}
 	return req, fmt.Errorf("cannot update %s so that its deletion destroys its external resource: %w. "+
-		"To confirm the update, change the policy with `kubectl edit %s`", t.resource.Ref, verdict, model.KubectlTarget(t.resource.Ref))
+		"To confirm the update, change the policy with `kubectl edit %s`", t.resource.Ref, obstacle, model.KubectlTarget(t.resource.Ref))
 }
 
 // guardAddress repeats the plan's check, because the object may have changed since.
@@ -78,8 +78,8 @@ func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request)
 	return req, nil
 }
 
-// refuse skips the update. It also stops the XR, except in a teardown, or if the pipeline returned
-// the values that it observed: its next run may return the stored ones.
+// refuse skips the update. It also ends all writes, with two exceptions: a teardown must go on, and
+// a pipeline that only repeated an outdated address may return the stored one in its next run.
 func (e *executor) refuse(t *task, changes []guard.Change) {
 	t.deferred = true
 	isNew := func(c guard.Change) bool { return t.observed == nil || c.To != c.In(t.observed.Object) }

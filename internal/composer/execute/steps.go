@@ -31,6 +31,7 @@ import (
 )
 
 // remove executes the removals. It is the only place where a reconcile deletes a composed resource.
+// It always returns nil: failures go to e.errs, so that the applies still run.
 func (e *executor) remove(ctx context.Context) error {
 	var (
 		wave       int
@@ -45,7 +46,7 @@ func (e *executor) remove(ctx context.Context) error {
 			e.results.Postponed = true
 			break
 		}
-		done := e.run(ctx, step)
+		done := e.runStep(ctx, step)
 		detachesSecret := slices.ContainsFunc(step.Writes, func(w model.Write) bool { return w.Op == model.DetachSecret })
 		if detachesSecret && !done {
 			unprepared = true
@@ -68,17 +69,18 @@ func (e *executor) resume(ctx context.Context) error {
 		}
 		step.Writes = slices.Clone(step.Writes)
 		for i, w := range step.Writes {
-			if w.Op != model.Patch { // That is for a terminating object, whose successor the apply may have created.
+			// A Patch is for a terminating object, and must not reach a successor with the same name.
+			if w.Op != model.Patch {
 				step.Writes[i].Object = e.afterApply(w.Object)
 			}
 		}
-		e.run(ctx, step)
+		e.runStep(ctx, step)
 	}
 	return nil
 }
 
-// run reports whether all writes of the step have succeeded.
-func (e *executor) run(ctx context.Context, step model.Step) (done bool) {
+// runStep sends the writes until one does not succeed, and reports whether all have succeeded.
+func (e *executor) runStep(ctx context.Context, step model.Step) (done bool) {
 	done = step.Err == nil
 	err := step.Err
 	for i := 0; done && i < len(step.Writes); i++ {
@@ -131,8 +133,8 @@ func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err er
 		e.client.Applier.MarkDeleted(req)
 		return true, nil
 	case e.values.Job.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err):
-		e.results.InUse = true // Usages order a teardown, so this is not a failure.
-		return w.Op == model.Release, nil
+		e.results.InUse = true            // Usages order a teardown, so this is not a failure.
+		return w.Op == model.Release, nil // The garbage collector repeats a denied Release.
 	case apierrors.IsNotFound(err), patch.IsStale(err): // The observed object was already deleted.
 		e.results.DeleteNotFound = e.results.DeleteNotFound || apierrors.IsNotFound(err)
 		return false, nil
