@@ -67,11 +67,14 @@ func (state *objectState) isUrgentEdit(cause *Cause) bool {
 	if cause.editVersion == "" {
 		return false
 	}
+	if !state.bulk {
+		return true
+	}
 	mayBeOwnWrite := state.inProgress || slices.Contains(state.pending.written, cause.editVersion)
-	return !state.bulk || !mayBeOwnWrite
+	return !mayBeOwnWrite
 }
 
-// recordPriority is called when a reconcile starts.
+// recordPriority marks a starting reconcile as in progress, and records whether it is bulk work.
 func (c *Controller) recordPriority(request reconcile.Request) {
 	bulk := c.queue.order.isBulk(request)
 	c.mu.Lock()
@@ -82,7 +85,7 @@ func (c *Controller) recordPriority(request reconcile.Request) {
 	}
 }
 
-// promoteUserEdit is called when a reconcile ends. It gives the XR's next reconcile high priority if
+// promoteUserEdit marks the reconcile as ended. It gives the XR's next reconcile high priority if
 // another client has edited the XR.
 func (c *Controller) promoteUserEdit(xr types.NamespacedName) {
 	c.mu.Lock()
