@@ -135,4 +135,16 @@ func TestDiffPredictsEitherEngine(t *testing.T) {
 	if diff := cmp.Diff(before, c.snapshot()); diff != "" {
 		t.Errorf("the previews changed the cluster (-before +after):\n%s", diff)
 	}
+
+	t.Log("Crossplane abandons a resource whose kind or address changes, and deletes one that has no controller.")
+	withOtherKind := strings.Replace(withRename, "renamed: {apiVersion: v1, kind: ConfigMap", "dropped: {apiVersion: v1, kind: Secret", 1)
+	diff(withOtherKind, cli.ExitDestructive, "ConfigMap/dropped (shop) stays until the XR is deleted", "Summary: 0 removed")
+	c.kubectl("annotate", "-n", "shop", "releases", "--all", "crossplane.io/external-name=orders")
+	withOtherName := strings.NewReplacer(
+		"kind: Release,", "kind: Release, metadata: {annotations: {crossplane.io/external-name: sales}},",
+		"replicas: 1", "replicas: 1, persistence: {size: 1Gi}",
+	).Replace(withoutPersistence)
+	diff(withOtherName, cli.ExitDestructive, `the external name changes from "orders" to "sales"`)
+	c.patch("configmap/dropped", `{"metadata":{"ownerReferences":null}}`)
+	diff(withRename, cli.ExitDestructive, "--- ConfigMap/dropped (shop)")
 }
