@@ -175,7 +175,8 @@ func TestDiffBlamesOnlyNewFailuresOnTheChange(t *testing.T) {
 		return env.xrOf(env.Namespace, name, map[string]any{"team": team, "flagship": "a"})
 	}
 	remote := env.xrOf(other, "remote", nil)
-	env.apply(env.site("east", "blue", nil), env.site("west", "gold", nil), xr("good", "blue"), xr("bad", "green"), remote)
+	edited := env.xrOf(env.Namespace, "good", map[string]any{"team": "blue", "flagship": "b"})
+	env.apply(env.site("east", "blue", nil), xr("good", "blue"), xr("bad", "green"), remote)
 	env.WaitReady(xr("good", ""), remote.DeepCopy())
 	env.WaitSyncError(xr("bad", ""), "no site")
 
@@ -191,14 +192,14 @@ func TestDiffBlamesOnlyNewFailuresOnTheChange(t *testing.T) {
 		return nil, status.Error(codes.Unavailable, "no connection")
 	})
 	env.expectProblems(unrelated, "remote is unknown")
-	env.expectProblems(xr("good", "gold"), "good works", "remote is unknown")
+	env.expectProblems(edited, "good works", "remote is unknown")
 	env.expectProblems(env.composition("teal"), "good works", "teal is deprecated")
 
 	t.Log("An outage in the cluster does not block the changes to other XRs.")
 	env.apply(env.xrOf(other, "remote", blueTeam(0)))
 	env.WaitSyncError(remote.DeepCopy(), "no connection")
 	env.expectProblems(unrelated, "remote is unknown")
-	env.expectProblems(xr("good", "gold"), "good works", "FailingFleet/remote")
+	env.expectProblems(edited, "good works", "FailingFleet/remote")
 
 	paused := remote.DeepCopy()
 	paused.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
