@@ -60,6 +60,9 @@ func (r *proposer) addDefinition(ctx context.Context, p *proposal) error {
 	}
 	xrd.Status.SetConditions(commonv1.True(commonv1.TypeEstablished, commonv1.ReasonWatchingCompositeResource).WithObservedGeneration(xrd.Generation))
 	for i, c := range changes {
+		if r.predictsCrossplane() {
+			c.Kind.RemoveGenerationDefaults(crds[i])
+		}
 		if err := r.define(ctx, p, crds[i]); err != nil {
 			return err
 		}

@@ -47,3 +47,18 @@ func addObservedGeneration(root *extv1.JSONSchemaProps) {
 	}
 	root.Properties["status"] = status
 }
+
+// RemoveGenerationDefaults removes the defaults of status.observedGeneration from the result of
+// k.CRD. Crossplane's CRDs lack them, so that its functions observe a new XR without a status.
+func (k Kind) RemoveGenerationDefaults(crd *extv1.CustomResourceDefinition) {
+	if DefinesObservedGeneration(k.XRD) {
+		return
+	}
+	for _, v := range crd.Spec.Versions {
+		root := v.Schema.OpenAPIV3Schema
+		status := root.Properties["status"]
+		status.Default = nil
+		status.Properties[xr.FieldObservedGeneration] = extv1.JSONSchemaProps{Type: "integer", Format: "int64"}
+		root.Properties["status"] = status
+	}
+}
