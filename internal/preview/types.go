@@ -20,8 +20,6 @@ type Request struct {
 	// Base lists the manifests from before the change. An object or a field that is only there counts
 	// as deleted.
 	Base []*unstructured.Unstructured
-	// HasBase distinguishes an empty Base from an unknown one.
-	HasBase bool
 	// DefaultNamespace applies to objects of namespaced kinds that have no namespace.
 	DefaultNamespace string
 

@@ -252,8 +252,8 @@ func TestEmptyAndUnreadableInputs(t *testing.T) {
 			found, err := c.readManifests()
 			must(t, err)
 			got := counts{len(c.request.Apply), len(c.request.Base), len(found.Invalid), len(found.Incomplete), len(found.Warnings)}
-			if got != tc.want || !c.request.HasBase {
-				t.Errorf("got %+v and HasBase=%t, want %+v and a base", got, c.request.HasBase, tc.want)
+			if got != tc.want {
+				t.Errorf("got %+v, want %+v", got, tc.want)
 			}
 		})
 	}

@@ -35,8 +35,7 @@ func (c *command) readManifests() (preview.Result, error) {
 	}
 	c.request.Apply = head.Objects
 	c.request.Base = base.Objects
-	c.request.HasBase = len(c.base) > 0
-	if c.request.HasBase && isEmpty(base) {
+	if len(c.base) > 0 && isEmpty(base) {
 		const message = "--base is empty, so no manifest counts as removed: "
 		if slices.ContainsFunc(c.base, mayBeOutput) {
 			found.Incomplete = append(found.Incomplete, preview.Problem{

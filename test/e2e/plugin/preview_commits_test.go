@@ -141,8 +141,8 @@ func TestDiffOfCommits(t *testing.T) {
 
 func (c commit) request(t *testing.T, repository string) *preview.Request {
 	t.Helper()
-	request := &preview.Request{DefaultNamespace: cmp.Or(c.namespace, "shop"), HasBase: !c.withoutBase}
-	if request.HasBase {
+	request := &preview.Request{DefaultNamespace: cmp.Or(c.namespace, "shop")}
+	if !c.withoutBase {
 		request.Base = parseManifests(t, repository)
 	}
 	for pair := range slices.Chunk(c.edit, 2) {
