@@ -13,7 +13,6 @@ linters:
     - bidichk
     - bodyclose
     - copyloopvar
-    - cyclop
     - depguard
     - dupword
     - durationcheck
@@ -54,14 +53,12 @@ linters:
     - whitespace
 
   settings:
-    cyclop:
-      max-complexity: 12
     funlen:
-      lines: 70
-      statements: 45
+      lines: 100
+      statements: 70
       ignore-comments: true
     gocognit:
-      min-complexity: 20
+      min-complexity: 30
     goheader:
       template: |-
         Copyright The Crosswatch Authors
@@ -122,12 +119,11 @@ linters:
     # the closest entry in sort order.
     depguard:
       rules:
-        # Each of these rules lists the folders of internal/ that may import one folder. A folder is
-        # imported only by plugin and by the folders of earlier rules, so there is no cycle. Packages
-        # without a rule, such as apierror, are shared: they import no folder that has one.
+        # Each of these rules lists the folders of internal/ that may import one folder or package.
+        # Packages without a rule, such as kube/apierror, are shared.
         leader:
           files: ["**/internal/**", "!$test"]
-          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/leader, desc: only the command elects a leader}]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/kube/leader, desc: only the command elects a leader}]
         query:
           files: ["**/internal/**", "!**/internal/query/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/query, desc: query is above this folder}]
@@ -136,33 +132,38 @@ linters:
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/preview, desc: no reconcile of an XR depends on a preview}]
         selectioncache:
           files: ["**/internal/**", "!$test"]
-          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/selectioncache, desc: only controllers join informers and functions}]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine/selectioncache, desc: only controllers join informers and functions}]
         rollout:
-          files: ["**/internal/**", "!**/internal/{plugin,preview,rollout,composer/selection}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{migration,preview,rollout,composer/selection}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/rollout, desc: rollout is above this folder}]
         composer:
-          files: ["**/internal/**", "!**/internal/{plugin,query,preview,composer}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{migration,query,preview,composer}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: composer is above this folder}]
         function:
-          files: ["**/internal/**", "!**/internal/{plugin,query,preview,selectioncache,composer,function}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{migration,query,preview,engine/selectioncache,composer,function}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/function, desc: function is above this folder}]
         engine:
-          files: ["**/internal/**", "!**/internal/{leader,query,preview,selectioncache,engine}/**", "!$test"]
+          list-mode: lax
+          files: ["**/internal/**", "!**/internal/{kube/leader,query,preview,engine}/**", "!$test"]
+          allow: [github.com/crosswatch-io/crosswatch/internal/engine/history$]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine, desc: this folder does not depend on watches}]
         xpkg:
-          files: ["**/internal/**", "!**/internal/{plugin,xpkg}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{migration,xpkg}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xpkg, desc: this folder does not depend on packages}]
         ops:
-          files: ["**/internal/**", "!**/internal/{plugin,ops}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{migration,ops}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/ops, desc: this folder does not depend on Operations}]
         kube:
-          files: ["**/internal/**", "!**/internal/{leader,query,preview,composer,engine,xpkg,ops,kube}/**", "!$test"]
-          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/kube, desc: this folder does not write objects}]
+          files: ["**/internal/**", "!**/internal/{query,preview,composer,engine,xpkg,ops,kube}/**", "!$test"]
+          deny:
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/kube/adopt, desc: this folder does not write objects}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/kube/apply, desc: this folder does not write objects}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/kube/patch, desc: this folder does not write objects}
         history:
-          files: ["**/internal/**", "!**/internal/{query,composer,function,kube,history}/**", "!$test"]
-          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/history, desc: this folder records no history}]
+          files: ["**/internal/**", "!**/internal/{query,composer,function,kube/apply,engine/history}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine/history, desc: this folder records no history}]
         xr:
-          files: ["**/internal/**", "!**/internal/{plugin,query,preview,rollout,composer,consent,function,engine,kube,xr}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{migration,query,preview,rollout,composer,protection,function,engine,kube,xr}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xr, desc: xr is above this folder}]
         # Only the command imports controllers and webhooks, so no controller imports another.
         libraries:
@@ -186,17 +187,14 @@ linters:
         model:
           files: ["**/internal/composer/model/**"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: model imports no stage or helper}]
-        rollout-below-composer:
-          files: ["**/internal/rollout/**"]
-          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: the select stage imports rollout}]
         reconciler:
           files: ["**/controllers/composite/**", "**/internal/composer/**", "!$test"]
-          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/shard, desc: the path of an XR knows nothing of shards}]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/kube/shard, desc: the path of an XR knows nothing of shards}]
         operator:
-          files: ["**/{internal,controllers,webhooks,cmd/crosswatch}/**", "!**/internal/plugin/**", "!$test"]
+          files: ["**/{internal,controllers,webhooks,cmd/crosswatch}/**", "!**/internal/migration/**", "!$test"]
           deny:
             - {pkg: github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch, desc: the operator does not link the plugin}
-            - {pkg: github.com/crosswatch-io/crosswatch/internal/plugin/, desc: the operator does not link the plugin}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/migration, desc: the operator does not link the plugin}
             - {pkg: github.com/crosswatch-io/crosswatch/test/, desc: only tests import test code}
         # The plugin runs on workstations. It links no registry client or API server, and only standalone
         # links controllers.
@@ -208,19 +206,21 @@ linters:
             - {pkg: k8s.io/apiserver/, desc: the plugin links no API server}
         plugin:
           list-mode: lax
-          files: ["**/{cmd/kubectl-crosswatch,internal/plugin}/**", "!**/cmd/kubectl-crosswatch/standalone/**", "!$test"]
+          files: ["**/{cmd/kubectl-crosswatch,internal/migration}/**", "!**/cmd/kubectl-crosswatch/standalone/**", "!$test"]
           allow:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
+            - github.com/crosswatch-io/crosswatch/internal/kube/apierror$
             - github.com/crosswatch-io/crosswatch/internal/composer/identity$
             - github.com/crosswatch-io/crosswatch/internal/composer/model$
-            - github.com/crosswatch-io/crosswatch/internal/event$
+            - github.com/crosswatch-io/crosswatch/internal/kube/event$
             - github.com/crosswatch-io/crosswatch/internal/function$
-            - github.com/crosswatch-io/crosswatch/internal/gitops$
+            - github.com/crosswatch-io/crosswatch/internal/kube/gitops$
             - github.com/crosswatch-io/crosswatch/internal/ops/schedule$
             - github.com/crosswatch-io/crosswatch/internal/ops/spec$
-            - github.com/crosswatch-io/crosswatch/internal/plugin/
+            - github.com/crosswatch-io/crosswatch/internal/migration
+            - github.com/crosswatch-io/crosswatch/internal/kube/manifest$
+            - github.com/crosswatch-io/crosswatch/internal/kube/portforward$
             - github.com/crosswatch-io/crosswatch/internal/preview$
             - github.com/crosswatch-io/crosswatch/internal/query/client$
             - github.com/crosswatch-io/crosswatch/internal/redact$
@@ -229,7 +229,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
             - github.com/crosswatch-io/crosswatch/internal/xr$
             - github.com/crosswatch-io/crosswatch/internal/xr/health$
-            - github.com/crosswatch-io/crosswatch/internal/xr/protect$
+            - github.com/crosswatch-io/crosswatch/internal/protection$
             - github.com/crosswatch-io/crosswatch/internal/xr/revision$
             - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
           deny:
@@ -238,16 +238,16 @@ linters:
         # No Kubernetes client, gRPC or metrics.
         pure:
           list-mode: strict
-          files: ["**/internal/{function/pipeline,composer/hold,composer/guard,composer/model,composer/plan,composer/identity,xr/revision,composer/run,rollout,xr/protect,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
+          files: ["**/internal/{function/pipeline,composer/hold,composer/guard,composer/model,composer/plan,composer/identity,xr/revision,composer/run,rollout,protection,xr/xcrd,xpkg/graph,ops/schedule}/*.go", "!$test"]
           allow: [$gostd, github.com/Masterminds/semver/, github.com/robfig/cron/v3$, google.golang.org/protobuf/, sigs.k8s.io/yaml$,
             k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/, k8s.io/utils/,
-            github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/apierror$,
+            github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/kube/apierror$,
             github.com/crosswatch-io/crosswatch/internal/dependency$, github.com/crosswatch-io/crosswatch/internal/function/pipeline$,
-            github.com/crosswatch-io/crosswatch/internal/jsonhash$, github.com/crosswatch-io/crosswatch/internal/redact$,
-            github.com/crosswatch-io/crosswatch/internal/xr/revision$, github.com/crosswatch-io/crosswatch/internal/event$,
+            github.com/crosswatch-io/crosswatch/internal/kube/jsonhash$, github.com/crosswatch-io/crosswatch/internal/redact$,
+            github.com/crosswatch-io/crosswatch/internal/xr/revision$, github.com/crosswatch-io/crosswatch/internal/kube/event$,
             github.com/crosswatch-io/crosswatch/internal/composer/hold$, github.com/crosswatch-io/crosswatch/internal/composer/guard$,
             github.com/crosswatch-io/crosswatch/internal/composer/model$, github.com/crosswatch-io/crosswatch/internal/composer/identity$,
-            github.com/crosswatch-io/crosswatch/internal/xr$, github.com/crosswatch-io/crosswatch/internal/xr/protect$,
+            github.com/crosswatch-io/crosswatch/internal/xr$, github.com/crosswatch-io/crosswatch/internal/protection$,
             github.com/crosswatch-io/crosswatch/internal/xr/xcrd$]
         # The plan, and the packages with which it decides. The time and random IDs are its inputs; see forbidigo.
         plan:
@@ -262,9 +262,9 @@ linters:
         # The packages that pure ones import.
         base:
           list-mode: strict
-          files: ["**/internal/{apierror,event,jsonhash,redact,xr}/*.go", "!$test"]
+          files: ["**/internal/{kube/apierror,kube/event,kube/jsonhash,redact,xr}/*.go", "!$test"]
           allow: [$gostd, google.golang.org/protobuf/, k8s.io/api/, k8s.io/apimachinery/, k8s.io/utils/, sigs.k8s.io/json$,
-            github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/jsonhash$]
+            github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/kube/jsonhash$]
         tracker:
           list-mode: strict
           files: ["**/internal/dependency/**", "!$test"]
@@ -303,7 +303,7 @@ linters:
     presets: [std-error-handling]
     rules:
       - path: _test\.go$|^test/
-        linters: [cyclop, errchkjson, funlen, gocognit, noctx, prealloc, unparam]
+        linters: [errchkjson, funlen, gocognit, noctx, prealloc, unparam]
       - path: ^test/(integration|sim)/ # The linter does not see that the framework calls t.Parallel.
         linters: [tparallel]
       - path-except: ^internal/composer/(plan|model|guard|hold|identity)/

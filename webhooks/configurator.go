@@ -32,10 +32,10 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 

@@ -22,8 +22,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/consent"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 )
 
 // The webhooks in ValidationName that deny the deletion of namespaces and composed resources.
@@ -113,7 +113,7 @@ func (h *guardHandler) Handle(ctx context.Context, req admission.Request) admiss
 	}
 	return deny(http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, fmt.Sprintf(
 		"%s %q may contain data, and the operator %s. To keep the data safe, try again later, or see the operator's log. %s",
-		obj.GetKind(), obj.GetName(), cause, protect.HowToConfirm(obj.GetKind())))
+		obj.GetKind(), obj.GetName(), cause, protection.HowToConfirm(obj.GetKind())))
 }
 
 func (h *guardHandler) check(ctx context.Context, req admission.Request, obj *unstructured.Unstructured) (string, error) {

@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/crosswatch-io/crosswatch/internal/consent"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 )
 
 func TestDeletionThatCannotBeCheckedForDataIsDenied(t *testing.T) {

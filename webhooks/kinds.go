@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/crosswatch-io/crosswatch/internal/consent"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 )
 
 const (
@@ -64,7 +64,7 @@ func (s *servedKinds) refresh(ctx context.Context, crds sets.Set[schema.GroupRes
 
 // protected returns the resources of the protected kinds. One that the webhook already matches stays
 // until discovery shows that it is unprotected or gone.
-func (s *servedKinds) protected(rules *protect.Rules, matched []schema.GroupResource) sets.Set[schema.GroupResource] {
+func (s *servedKinds) protected(rules *protection.Rules, matched []schema.GroupResource) sets.Set[schema.GroupResource] {
 	resources := sets.New[schema.GroupResource]()
 	for _, resource := range matched {
 		if len(s.served.Kinds) == 0 || s.served.Failed.Has(resource.Group) || s.undiscovered.Has(resource) {

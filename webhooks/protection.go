@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // +kubebuilder:rbac:groups=crosswatch.io,resources=protectionpolicies,verbs=get;list;watch
@@ -22,7 +22,7 @@ import (
 func protectionValidator(mapper meta.RESTMapper) validator[v1alpha1.ProtectionPolicy] {
 	return func(_ context.Context, policy *v1alpha1.ProtectionPolicy) (validationResult, error) {
 		var out validationResult
-		for _, err := range protect.Validate(&policy.Spec) {
+		for _, err := range protection.Validate(&policy.Spec) {
 			out.violations = append(out.violations, err.Error())
 		}
 		if len(policy.Spec.Exempt) > 0 {

@@ -21,8 +21,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/consent"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 

@@ -20,8 +20,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/consent"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 )
 
 // UsageName is the name of the ValidatingWebhookConfiguration that enforces Usages. Crossplane uses
@@ -36,9 +36,9 @@ const (
 // UsageIndex finds the Usages that protect an object.
 type UsageIndex interface {
 	// Protecting reads from a cache.
-	Protecting(ctx context.Context, used protection.Key) ([]*protection.Usage, error)
+	Protecting(ctx context.Context, used kubeusage.Key) ([]*kubeusage.Usage, error)
 	// ProtectingLive reads from the API server.
-	ProtectingLive(ctx context.Context, used protection.Key) ([]*protection.Usage, error)
+	ProtectingLive(ctx context.Context, used kubeusage.Key) ([]*kubeusage.Usage, error)
 }
 
 // usageWebhooks returns a webhook that fails closed. Its object selector limits an outage to
@@ -72,7 +72,7 @@ func (h *usageHandler) Handle(ctx context.Context, req admission.Request) admiss
 		return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
 	}
 	kind := schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}
-	usages, err := h.find(ctx, protection.Key{GroupKind: kind, Namespace: obj.Namespace, Name: obj.Name})
+	usages, err := h.find(ctx, kubeusage.Key{GroupKind: kind, Namespace: obj.Namespace, Name: obj.Name})
 	if err != nil {
 		return admission.Errored(http.StatusInternalServerError, fmt.Errorf("cannot check whether the object is in use: %w", err))
 	}
@@ -88,7 +88,7 @@ func (h *usageHandler) Handle(ctx context.Context, req admission.Request) admiss
 
 // find trusts the cache only to deny. The leader may have labeled the object for a Usage that this
 // replica has not seen yet. A label without a Usage is rare, so the API server is seldom listed.
-func (h *usageHandler) find(ctx context.Context, used protection.Key) ([]*protection.Usage, error) {
+func (h *usageHandler) find(ctx context.Context, used kubeusage.Key) ([]*kubeusage.Usage, error) {
 	if h.isSynced() {
 		if usages, err := h.usages.Protecting(ctx, used); err != nil || len(usages) > 0 {
 			return usages, err
@@ -114,9 +114,9 @@ func (h *usageHandler) recordAttempt(ctx context.Context, req admission.Request,
 		return err
 	}
 	resource := h.client.Resource(schema.GroupVersionResource(req.Resource)).Namespace(obj.Namespace)
-	_, err = protection.UpdateMetadata(ctx, resource, obj.Name, func(m *metav1.ObjectMeta) {
+	_, err = kubeusage.UpdateMetadata(ctx, resource, obj.Name, func(m *metav1.ObjectMeta) {
 		// If the object was released meanwhile, no controller would remove the annotation.
-		if m.UID == obj.UID && protection.IsLabeled(m) {
+		if m.UID == obj.UID && kubeusage.IsLabeled(m) {
 			metav1.SetMetaDataAnnotation(m, v1beta1.AnnotationDeletionAttempt, string(policy))
 		}
 	})
@@ -138,10 +138,10 @@ func propagationOf(req admission.Request) (metav1.DeletionPropagation, error) {
 }
 
 // denial counts the Usages, and describes the first that the user may list.
-func (h *usageHandler) denial(ctx context.Context, req admission.Request, usages []*protection.Usage) string {
+func (h *usageHandler) denial(ctx context.Context, req admission.Request, usages []*kubeusage.Usage) string {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout/2)
 	defer cancel()
-	i := slices.IndexFunc(usages, func(u *protection.Usage) bool {
+	i := slices.IndexFunc(usages, func(u *kubeusage.Usage) bool {
 		return h.isVisible(ctx, req, resourceOf(u), u.Namespace)
 	})
 	if i < 0 {
@@ -161,7 +161,7 @@ func (h *usageHandler) denial(ctx context.Context, req admission.Request, usages
 	return message + ": first delete the " + u.Kind
 }
 
-func resourceOf(u *protection.Usage) schema.GroupResource {
+func resourceOf(u *kubeusage.Usage) schema.GroupResource {
 	return schema.GroupResource{Group: u.GroupVersionKind().Group, Resource: strings.ToLower(u.Kind) + "s"}
 }
 

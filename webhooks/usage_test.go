@@ -13,22 +13,22 @@ import (
 	"k8s.io/client-go/metadata/fake"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // staleIndex has an empty cache.
 type staleIndex struct {
 	UsageIndex
 
-	live []*protection.Usage
+	live []*kubeusage.Usage
 	err  error
 }
 
-func (staleIndex) Protecting(context.Context, protection.Key) ([]*protection.Usage, error) {
+func (staleIndex) Protecting(context.Context, kubeusage.Key) ([]*kubeusage.Usage, error) {
 	return nil, nil
 }
 
-func (i staleIndex) ProtectingLive(context.Context, protection.Key) ([]*protection.Usage, error) {
+func (i staleIndex) ProtectingLive(context.Context, kubeusage.Key) ([]*kubeusage.Usage, error) {
 	return i.live, i.err
 }
 
@@ -39,9 +39,9 @@ func TestUsageHandlerFailsClosed(t *testing.T) {
 		want   int32
 	}{
 		"NoUsage":          {want: http.StatusOK},
-		"UsageIsNotCached": {index: staleIndex{live: []*protection.Usage{{}}}, dryRun: true, want: http.StatusConflict},
+		"UsageIsNotCached": {index: staleIndex{live: []*kubeusage.Usage{{}}}, dryRun: true, want: http.StatusConflict},
 		"LookupFails":      {index: staleIndex{err: errors.New("unavailable")}, want: http.StatusInternalServerError},
-		"AnnotationFails":  {index: staleIndex{live: []*protection.Usage{{}}}, want: http.StatusInternalServerError},
+		"AnnotationFails":  {index: staleIndex{live: []*kubeusage.Usage{{}}}, want: http.StatusInternalServerError},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &usageHandler{isVisible: allVisible, usages: tc.index, client: fake.NewSimpleMetadataClient(runtime.NewScheme()), isSynced: func() bool { return true }}

@@ -10,13 +10,12 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/xpkg/cloudauth"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg/cosign"
 )
 
 // completeRegistryOptions adds cloud credentials and signature verification. It makes no request.
 func completeRegistryOptions(ctx context.Context, o *app.RegistryOptions) (err error) {
-	if o.Keychain, err = cloudauth.NewKeychain(ctx); err != nil {
+	if o.Keychain, err = newCloudKeychain(ctx); err != nil {
 		return err
 	}
 	o.Verifier, err = cosign.NewVerifier(o.TrustedRootPath)

@@ -17,7 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/gitops"
+	"github.com/crosswatch-io/crosswatch/internal/kube/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/gitops"
+	"github.com/crosswatch-io/crosswatch/internal/kube/gitops"
 )
 
 func parse(t *testing.T, format string, args ...any) *unstructured.Unstructured {

@@ -12,9 +12,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 )
 
 // controllerAdapter adapts an engine.Controller to xrController.

@@ -17,7 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
@@ -88,7 +88,7 @@ func (s source) unused(ctx context.Context, h history) ([]v1.CompositionRevision
 		return nil, err
 	}
 	return slices.DeleteFunc(uses.Unused(h.revisions), func(r v1.CompositionRevision) bool {
-		return r.DeletionTimestamp != nil || protection.IsLabeled(&r) || !metav1.IsControlledBy(&r, h.composition) || !defines(d, r.Spec.CompositeTypeRef)
+		return r.DeletionTimestamp != nil || kubeusage.IsLabeled(&r) || !metav1.IsControlledBy(&r, h.composition) || !defines(d, r.Spec.CompositeTypeRef)
 	}), nil
 }
 

@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
+	"github.com/crosswatch-io/crosswatch/internal/protection/schemachange"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )

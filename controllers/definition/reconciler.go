@@ -25,7 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
+	"github.com/crosswatch-io/crosswatch/internal/protection/schemachange"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 

@@ -23,7 +23,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
+	"github.com/crosswatch-io/crosswatch/internal/protection/schemachange"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
-	"github.com/crosswatch-io/crosswatch/internal/consent"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 )
 
 // The names of the policies and of their bindings.

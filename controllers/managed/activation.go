@@ -17,7 +17,7 @@ import (
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 

@@ -30,8 +30,8 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/managedkind"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 )
 
 // +kubebuilder:rbac:groups=protection.crossplane.io,resources=clusterusages,verbs=list;watch;create;patch;delete,roleName=crosswatch-package-manager

@@ -28,8 +28,8 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/batch"
 	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
+	"github.com/crosswatch-io/crosswatch/internal/kube/managedkind"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 )
 
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions,verbs=get;list;watch;patch,roleName=crosswatch-package-manager

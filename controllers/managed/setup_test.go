@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/managedkind"
+	"github.com/crosswatch-io/crosswatch/internal/kube/managedkind"
 )
 
 func TestCachedDefinitionIsSmall(t *testing.T) {

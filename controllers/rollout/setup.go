@@ -34,10 +34,10 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 // +kubebuilder:rbac:groups=crosswatch.io,resources=rolloutpolicies,verbs=get;list;watch;patch

@@ -19,8 +19,8 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // reconcileDelete ends the protection in two reconciles. The first marks the Usage as released, so
@@ -61,7 +61,7 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 
 // release ends the protection of an object, unless another Usage protects it. Missing permissions
 // do not block the Usage's deletion, because the webhook ignores a label without a Usage.
-func (s *scope) release(ctx context.Context, target protection.Target) error {
+func (s *scope) release(ctx context.Context, target kubeusage.Target) error {
 	s.step = eventRemoveLabel
 	if target.Name == "" {
 		return nil
@@ -72,7 +72,7 @@ func (s *scope) release(ctx context.Context, target protection.Target) error {
 	if err != nil {
 		return err
 	}
-	stillProtected := slices.ContainsFunc(usages, func(u *protection.Usage) bool { return !u.IsReleased() })
+	stillProtected := slices.ContainsFunc(usages, func(u *kubeusage.Usage) bool { return !u.IsReleased() })
 	if stillProtected {
 		return nil
 	}
@@ -90,7 +90,7 @@ func (s *scope) release(ctx context.Context, target protection.Target) error {
 
 // replaysDeletion is false while spec.by is unresolved. Such a Usage has not labeled its object, so
 // a recorded attempt may be an old one, which Crossplane never clears.
-func replaysDeletion(u *protection.Usage) bool {
+func replaysDeletion(u *kubeusage.Usage) bool {
 	if !ptr.Deref(u.Spec.ReplayDeletion, false) {
 		return false
 	}
@@ -98,12 +98,12 @@ func replaysDeletion(u *protection.Usage) bool {
 }
 
 // unlabel removes the in-use label, and either replays or discards a recorded deletion attempt.
-func (s *scope) unlabel(ctx context.Context, target protection.Target, replay bool) error {
+func (s *scope) unlabel(ctx context.Context, target kubeusage.Target, replay bool) error {
 	used, err := s.watchUsed(ctx, target, nil)
 	if err != nil {
 		return err
 	}
-	obj, err := protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
+	obj, err := kubeusage.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
 		delete(m.Labels, v1beta1.LabelInUse)
 		if !replay {
 			delete(m.Annotations, v1beta1.AnnotationDeletionAttempt)
@@ -140,7 +140,7 @@ func (s *scope) replay(ctx context.Context, used *watched, uid types.UID, policy
 	case denial != "":
 		s.event(corev1.EventTypeWarning, eventReplay, fmt.Sprintf("Did not delete %s, because that needs a confirmation: annotate it with %s=true, and delete it again",
 			target, watchv1alpha1.AnnotationAllowDeletion))
-		_, err = protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
+		_, err = kubeusage.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
 			delete(m.Annotations, v1beta1.AnnotationDeletionAttempt)
 		})
 		return apierror.Stable(err)

@@ -14,27 +14,27 @@ import (
 	"k8s.io/client-go/rest"
 
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // watched gives access to an object whose changes enqueue the Usage. The object need not exist.
 type watched struct {
-	protection.Target // without a namespace if the kind is cluster-scoped
+	kubeusage.Target // without a namespace if the kind is cluster-scoped
 
 	informer *store.Informer
 	client   metadata.ResourceInterface
 }
 
-func referenceTo(t protection.Target) dependency.Reference {
+func referenceTo(t kubeusage.Target) dependency.Reference {
 	return dependency.Reference{GVK: t.GVK(), Namespace: t.Namespace, Name: t.Name}
 }
 
 // watchKind records a dependency on the target or, if it has no name, on the objects with the labels.
 // Without a namespace, those may be in any namespace.
-func (s *scope) watchKind(ctx context.Context, t protection.Target, labels map[string]string) (*watched, error) {
+func (s *scope) watchKind(ctx context.Context, t kubeusage.Target, labels map[string]string) (*watched, error) {
 	ref := referenceTo(t)
 	ref.Labels = labels
 	if ref.GVK.Version == "" || ref.GVK.Kind == "" {
@@ -66,7 +66,7 @@ func (s *scope) watchKind(ctx context.Context, t protection.Target, labels map[s
 }
 
 // watchUsed is like watchKind, but requires that the object has the scope of the Usage.
-func (s *scope) watchUsed(ctx context.Context, t protection.Target, labels map[string]string) (*watched, error) {
+func (s *scope) watchUsed(ctx context.Context, t kubeusage.Target, labels map[string]string) (*watched, error) {
 	w, err := s.watchKind(ctx, t, labels)
 	switch {
 	case err != nil:
@@ -80,7 +80,7 @@ func (s *scope) watchUsed(ctx context.Context, t protection.Target, labels map[s
 }
 
 // watchUsing is like watchKind for the using object, or one of its resources.
-func (s *scope) watchUsing(ctx context.Context, t protection.Target) (*watched, error) {
+func (s *scope) watchUsing(ctx context.Context, t kubeusage.Target) (*watched, error) {
 	w, err := s.watchKind(ctx, t, nil)
 	if err == nil && w.lacksNamespace() {
 		return nil, w.usingScopeError()

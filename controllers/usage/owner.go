@@ -16,8 +16,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // addOwner makes the using object an owner of the Usage.
@@ -68,7 +68,7 @@ func (s *scope) updateOwnerVersion(ctx context.Context, using metav1.Object) err
 
 // needsOwner reports whether to add the using object as an owner. It does not restore a reference
 // that the garbage collector removes during an orphaning or foreground deletion.
-func needsOwner(u *protection.Usage, using metav1.Object) bool {
+func needsOwner(u *kubeusage.Usage, using metav1.Object) bool {
 	if using.GetDeletionTimestamp() != nil {
 		return len(u.OwnerReferences) == 0 && !slices.Contains(using.GetFinalizers(), metav1.FinalizerOrphanDependents)
 	}
@@ -77,8 +77,8 @@ func needsOwner(u *protection.Usage, using metav1.Object) bool {
 
 // recordUsing annotates u with its using object. The previously recorded object stops being an
 // owner, because it would otherwise decide when the garbage collector deletes the Usage.
-func recordUsing(u *protection.Usage) error {
-	var former protection.Target
+func recordUsing(u *kubeusage.Usage) error {
+	var former kubeusage.Target
 	if json.Unmarshal([]byte(u.Annotations[v1beta1.AnnotationUsing]), &former) == nil && former.Key() != u.Using().Key() {
 		removeOwner(u, former)
 	}
@@ -95,16 +95,16 @@ func recordUsing(u *protection.Usage) error {
 }
 
 // removeOwner removes the owner reference to a using object, unless that is the Usage's controller.
-func removeOwner(u *protection.Usage, using protection.Target) {
+func removeOwner(u *kubeusage.Usage, using kubeusage.Target) {
 	u.OwnerReferences = slices.DeleteFunc(u.OwnerReferences, func(o metav1.OwnerReference) bool {
-		owner := protection.Target{APIVersion: o.APIVersion, Kind: o.Kind, Namespace: u.Namespace, Name: o.Name}
+		owner := kubeusage.Target{APIVersion: o.APIVersion, Kind: o.Kind, Namespace: u.Namespace, Name: o.Name}
 		return owner.Key() == using.Key() && !ptr.Deref(o.Controller, false)
 	})
 }
 
 // isOwnClaim reports whether the Usage was composed for the claim obj. A claim that is itself
 // composed passes its composite label on to its XR.
-func isOwnClaim(u *protection.Usage, obj *unstructured.Unstructured) bool {
+func isOwnClaim(u *kubeusage.Usage, obj *unstructured.Unstructured) bool {
 	bound, ok := boundXR(obj)
 	return ok && u.Labels[v1.LabelClaimName] == obj.GetName() &&
 		u.Labels[v1.LabelComposite] == cmp.Or(obj.GetLabels()[v1.LabelComposite], bound.Name)

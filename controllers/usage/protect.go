@@ -14,9 +14,9 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // protect reconciles a Usage that is not being deleted.
@@ -50,7 +50,7 @@ func (s *scope) protect(ctx context.Context) error {
 // so that no crash or edit leaks the label. It first releases the previously recorded object.
 func (s *scope) recordUsed(ctx context.Context) error {
 	used := s.usage.Used()
-	var former protection.Target
+	var former kubeusage.Target
 	if json.Unmarshal([]byte(s.usage.Annotations[v1beta1.AnnotationUsed]), &former) == nil && former.Key() != used.Key() {
 		if err := s.release(ctx, former); err != nil {
 			return err
@@ -82,7 +82,7 @@ func (s *scope) labelUsed(ctx context.Context) error {
 		return err
 	}
 	obj, err := used.cached()
-	if err != nil || protection.IsLabeled(obj) {
+	if err != nil || kubeusage.IsLabeled(obj) {
 		return err
 	}
 	return s.addLabel(ctx, used)
@@ -92,8 +92,8 @@ func (s *scope) labelUsed(ctx context.Context) error {
 func (s *scope) addLabel(ctx context.Context, used *watched) error {
 	s.step = eventAddLabel
 	var missing bool
-	_, err := protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
-		missing = !protection.IsLabeled(m)
+	_, err := kubeusage.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
+		missing = !kubeusage.IsLabeled(m)
 		if missing {
 			metav1.SetMetaDataLabel(m, v1beta1.LabelInUse, "true")
 			// An attempt that predates this protection must not be replayed.

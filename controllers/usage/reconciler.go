@@ -21,12 +21,12 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // Event reasons.
@@ -68,7 +68,7 @@ type scope struct {
 	handle *engine.Reconcile
 	client dynamic.ResourceInterface
 	// usage is the working copy. save writes its differences from stored.
-	usage  *protection.Usage
+	usage  *kubeusage.Usage
 	stored *v1beta1.Usage
 	// step is the event reason for a failure of the step in progress.
 	step     string
@@ -96,7 +96,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		s.handle.Forget()
 		return reconcile.Result{}, nil
 	}
-	u, err := protection.Decode(obj)
+	u, err := kubeusage.Decode(obj)
 	if err != nil {
 		return reconcile.Result{}, reconcile.TerminalError(err)
 	}
@@ -198,13 +198,13 @@ func (s *scope) save(ctx context.Context, subresources ...string) error {
 	if err != nil {
 		return fmt.Errorf("cannot encode the patch: %w", err)
 	}
-	obj, err := s.client.Patch(ctx, s.usage.Name, merge.Type(), data, metav1.PatchOptions{FieldManager: protection.FieldManager}, subresources...)
+	obj, err := s.client.Patch(ctx, s.usage.Name, merge.Type(), data, metav1.PatchOptions{FieldManager: kubeusage.FieldManager}, subresources...)
 	if err != nil {
 		return fmt.Errorf("cannot update %s: %w", s.usage.Self(), patch.MarkStale(apierror.Stable(err)))
 	}
 	s.handle.Wrote(obj)
 	s.writes = append(s.writes, dependency.Write{Reference: referenceTo(s.usage.Self())})
-	u, err := protection.Decode(obj)
+	u, err := kubeusage.Decode(obj)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // errReleasing requeues a Usage whose used object may be about to lose its label.
@@ -19,16 +19,16 @@ var errReleasing = fmt.Errorf("another Usage is releasing the object: %w", patch
 // Either the release sees a new Usage, or that Usage sees the release or its result.
 type releaseTracker struct {
 	mu     sync.Mutex
-	active map[protection.Key]int // guarded by mu
+	active map[kubeusage.Key]int // guarded by mu
 }
 
-func (t *releaseTracker) begin(used protection.Key) {
+func (t *releaseTracker) begin(used kubeusage.Key) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.active[used]++
 }
 
-func (t *releaseTracker) end(used protection.Key) {
+func (t *releaseTracker) end(used kubeusage.Key) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.active[used]--
@@ -37,7 +37,7 @@ func (t *releaseTracker) end(used protection.Key) {
 	}
 }
 
-func (t *releaseTracker) isActive(used protection.Key) bool {
+func (t *releaseTracker) isActive(used kubeusage.Key) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.active[used] > 0

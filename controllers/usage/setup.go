@@ -24,7 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // +kubebuilder:rbac:groups=protection.crossplane.io;apiextensions.crossplane.io,resources=usages;clusterusages,verbs=get;list;watch;create;patch;delete
@@ -36,7 +36,7 @@ const role engine.Role = "usage"
 // Config holds the dependencies of the Usage controllers. All exported fields are required.
 type Config struct {
 	Engine   *engine.Engine
-	Index    *protection.Index
+	Index    *kubeusage.Index
 	Dynamic  dynamic.Interface
 	Metadata metadata.Interface
 	Events   events.EventRecorder
@@ -55,10 +55,10 @@ type Config struct {
 // Setup runs the Usage controllers on the leader. A kind's controller starts with its first Usage,
 // so that unused kinds cost no workers and no second watch.
 func Setup(mgr ctrl.Manager, c Config) error {
-	c.releases = &releaseTracker{active: map[protection.Key]int{}}
+	c.releases = &releaseTracker{active: map[kubeusage.Key]int{}}
 	log := mgr.GetLogger().WithName("usage")
 	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
-		err := c.Index.OnChange(ctx, func(u *protection.Usage) {
+		err := c.Index.OnChange(ctx, func(u *kubeusage.Usage) {
 			if err := c.enqueue(ctx, u); err != nil && ctx.Err() == nil {
 				log.Error(err, "Cannot enqueue a Usage", "usage", u.Self().String())
 			}
@@ -71,7 +71,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 }
 
 // enqueue enqueues a changed Usage, and the Usages with which it can form a cycle.
-func (c Config) enqueue(ctx context.Context, u *protection.Usage) error {
+func (c Config) enqueue(ctx context.Context, u *kubeusage.Usage) error {
 	options := c.Options(u.GroupVersionKind())
 	options.Reconciler = func(controller *engine.Controller) reconcile.Reconciler {
 		return &reconciler{Config: c, controller: controller}
@@ -88,6 +88,6 @@ func (c Config) enqueue(ctx context.Context, u *protection.Usage) error {
 	return err
 }
 
-func controllerID(u *protection.Usage) engine.ID {
+func controllerID(u *kubeusage.Usage) engine.ID {
 	return engine.ID{Role: role, Name: strings.ToLower(u.GroupVersionKind().GroupKind().String())}
 }

@@ -14,7 +14,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -51,7 +51,7 @@ type teardown struct {
 
 // visit examines one object. If controller is set, an object that it does not control is skipped,
 // because the garbage collector does not wait for it.
-func (t *teardown) visit(ctx context.Context, target protection.Target, controller metav1.Object) error {
+func (t *teardown) visit(ctx context.Context, target kubeusage.Target, controller metav1.Object) error {
 	obj, err := t.read(ctx, target)
 	if err != nil {
 		return ignoreAbsent(err)
@@ -79,10 +79,10 @@ func (t *teardown) visit(ctx context.Context, target protection.Target, controll
 
 // visitLeaf counts a resource as pending, unless Usages order its deletion after that of the using
 // object.
-func (t *teardown) visitLeaf(ctx context.Context, target protection.Target) error {
+func (t *teardown) visitLeaf(ctx context.Context, target kubeusage.Target) error {
 	blocking, err := t.Index.Blocking(ctx, target.Key())
 	using := t.usage.Using().Key()
-	if !slices.ContainsFunc(blocking, func(u *protection.Usage) bool { return u.Using().Key() == using }) {
+	if !slices.ContainsFunc(blocking, func(u *kubeusage.Usage) bool { return u.Using().Key() == using }) {
 		t.pending = true
 	}
 	return err
@@ -90,7 +90,7 @@ func (t *teardown) visitLeaf(ctx context.Context, target protection.Target) erro
 
 // read returns an object, which may hold only metadata. Absence ends a protection, so read verifies
 // it with the API server.
-func (t *teardown) read(ctx context.Context, target protection.Target) (*unstructured.Unstructured, error) {
+func (t *teardown) read(ctx context.Context, target kubeusage.Target) (*unstructured.Unstructured, error) {
 	w, err := t.watchUsing(ctx, target)
 	if err != nil {
 		return nil, err
@@ -104,24 +104,24 @@ func (t *teardown) read(ctx context.Context, target protection.Target) (*unstruc
 
 // childrenOf returns an XR's composed resources and the XR as their controller, or a claim's XR,
 // which has no controller.
-func childrenOf(obj *unstructured.Unstructured) (children []protection.Target, controller metav1.Object) {
+func childrenOf(obj *unstructured.Unstructured) (children []kubeusage.Target, controller metav1.Object) {
 	if bound, ok := boundXR(obj); ok {
-		return []protection.Target{bound}, nil
+		return []kubeusage.Target{bound}, nil
 	}
 	for _, ref := range slices.Concat(xr.New(obj, false).ResourceRefs(), xr.New(obj, true).ResourceRefs()) {
 		if obj.GetNamespace() != "" {
 			ref.Namespace = obj.GetNamespace()
 		}
 		if ref.Name != "" {
-			children = append(children, protection.Target(ref))
+			children = append(children, kubeusage.Target(ref))
 		}
 	}
 	return children, obj
 }
 
 // boundXR returns the XR of a claim, or false if the object is not a bound claim.
-func boundXR(obj *unstructured.Unstructured) (protection.Target, bool) {
+func boundXR(obj *unstructured.Unstructured) (kubeusage.Target, bool) {
 	ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", "resourceRef")
 	policy, _, _ := unstructured.NestedString(obj.Object, "spec", "compositeDeletePolicy")
-	return protection.Target{APIVersion: ref["apiVersion"], Kind: ref["kind"], Name: ref["name"]}, ref["name"] != "" && policy != ""
+	return kubeusage.Target{APIVersion: ref["apiVersion"], Kind: ref["kind"], Name: ref["name"]}, ref["name"] != "" && policy != ""
 }

@@ -26,7 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 )
 
 // +kubebuilder:rbac:groups=crosswatch.io,resources=watchpolicies,verbs=list;watch

@@ -27,7 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 )
 
 // +kubebuilder:rbac:groups=crosswatch.io,resources=dependencywatchstatuses,verbs=list;watch;create;patch;delete

@@ -15,7 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
@@ -23,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/plan"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
 // tearDown follows the policy that a deleting XR has recorded, and then removes the finalizer. The XR stays in

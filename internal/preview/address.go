@@ -10,15 +10,15 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // describeAddress sets ExternalName and Abandons. It quotes only Before and After, which are redacted.
 func (c *ResourceChange) describeAddress(raw change) {
 	before := &unstructured.Unstructured{Object: c.Before}
 	after := &unstructured.Unstructured{Object: c.After}
-	if protect.IsManaged(cmp.Or(raw.before, raw.after)) {
-		c.ExternalName = cmp.Or(protect.ExternalName.In(before), protect.ExternalName.In(after))
+	if protection.IsManaged(cmp.Or(raw.before, raw.after)) {
+		c.ExternalName = cmp.Or(protection.ExternalName.In(before), protection.ExternalName.In(after))
 	}
 	var causes []string
 	if raw.leaves != "" {
@@ -35,13 +35,13 @@ func (c *ResourceChange) describeAddress(raw change) {
 }
 
 // movedParts returns the parts of an address whose update makes a provider lose its external resource.
-func movedParts(c change) (parts []*protect.AddressPart) {
-	if c.before == nil || c.after == nil || protect.MayChangeAddress(c.before, c.after) {
+func movedParts(c change) (parts []*protection.AddressPart) {
+	if c.before == nil || c.after == nil || protection.MayChangeAddress(c.before, c.after) {
 		return nil
 	}
-	for _, part := range protect.AddressOf(c.before) {
+	for _, part := range protection.AddressOf(c.before) {
 		value := part.In(c.after)
-		if part == protect.ExternalName {
+		if part == protection.ExternalName {
 			value = cmp.Or(value, c.after.GetName()) // This is the providers' default.
 		}
 		if part.Changes(c.before, value) {

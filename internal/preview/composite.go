@@ -27,7 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
 
@@ -179,7 +179,7 @@ func (b *Sandbox) listProtected(t *model.Values) {
 	composition := t.Selection.Composition
 	for _, r := range t.Results.Resources {
 		if r.Object != nil && !x.IsDeleting() &&
-			t.Observed.Rules.Classify(protect.Subject{Object: r.Object, XR: x.Unstructured, ResourceName: r.Name}) == protect.Protected {
+			t.Observed.Rules.Classify(protection.Subject{Object: r.Object, XR: x.Unstructured, ResourceName: r.Name}) == protection.Protected {
 			b.protected = append(b.protected, ProtectedResource{Composition: composition, ResourceName: r.Name, Kind: r.Object.GetKind()})
 		}
 	}

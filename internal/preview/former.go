@@ -16,8 +16,8 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/kube/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 

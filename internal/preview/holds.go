@@ -13,8 +13,8 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // holds reports whether the XR would keep an undesired object.
@@ -25,8 +25,8 @@ func (b *Sandbox) holds(uid types.UID) bool {
 // sharerFor describes an object that the XR would write.
 func (b *Sandbox) sharerFor(c change) model.Sharer {
 	name := c.after.GetAnnotations()[v1.AnnotationCompositionResourceName]
-	class := b.rules.Classify(protect.Subject{Object: c.after, XR: b.Object, ResourceName: name, ForAddress: true})
-	return model.Sharer{External: protect.ExternalAfter(c.before, c.after), Name: xr.IDOf(c.after).String(), Kept: class == protect.Protected}
+	class := b.rules.Classify(protection.Subject{Object: c.after, XR: b.Object, ResourceName: name, ForAddress: true})
+	return model.Sharer{External: protection.ExternalAfter(c.before, c.after), Name: xr.IDOf(c.after).String(), Kept: class == protection.Protected}
 }
 
 // addVerdicts adds the holds and effects to the deletions of a finished walk. It repeats each decision,

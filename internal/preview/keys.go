@@ -10,8 +10,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // lostKeys returns the redacted keys that a change removes from a Release or Workspace that is
@@ -20,7 +20,7 @@ func (s *session) lostKeys(ctx context.Context, c change, owner *unstructured.Un
 	if c.before == nil || c.after == nil {
 		return nil
 	}
-	keys := protect.LostKeys(c.before, c.after)
+	keys := protection.LostKeys(c.before, c.after)
 	if len(keys) == 0 {
 		return nil
 	}
@@ -39,6 +39,6 @@ func (s *session) isProtected(ctx context.Context, obj, owner *unstructured.Unst
 	if err := s.config.Composite.Cache.List(ctx, &policies); err != nil {
 		return true
 	}
-	subject := protect.Subject{Object: obj, XR: owner, ResourceName: obj.GetAnnotations()[v1.AnnotationCompositionResourceName]}
-	return protect.NewRules(policies.Items).Classify(subject) == protect.Protected
+	subject := protection.Subject{Object: obj, XR: owner, ResourceName: obj.GetAnnotations()[v1.AnnotationCompositionResourceName]}
+	return protection.NewRules(policies.Items).Classify(subject) == protection.Protected
 }

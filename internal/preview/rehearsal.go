@@ -25,7 +25,7 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/gitops"
+	"github.com/crosswatch-io/crosswatch/internal/kube/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"

@@ -22,8 +22,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // A Reconciler reconciles the object of a Sandbox once. It must write only through Sandbox.Client.
@@ -56,7 +56,7 @@ type Sandbox struct {
 	governed string
 	// deletions is the plan's decision, or nil. It is made as if gracePeriod had passed, and all watches were current.
 	deletions   *model.Deletions
-	rules       *protect.Rules
+	rules       *protection.Rules
 	gracePeriod time.Duration
 	protected   []ProtectedResource
 	// conditionsChange is true if the status of Ready or of a function's condition would change.

@@ -128,7 +128,7 @@ type ResourceChange struct {
 	// data and the remedies. The other changes are those of the confirmed deletion.
 	Denied string
 	// LostKeys lists the keys that a protected Release or Workspace would lose from its values or
-	// variables. See protect.LostKeys.
+	// variables. See protection.LostKeys.
 	LostKeys []string
 	// BeforeRollout is true for a loss that does not wait for the rollout of a proposed Composition:
 	// the other proposed objects cause it while the XRs are on their present revisions.

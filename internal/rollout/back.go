@@ -9,7 +9,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 )
 
 // A returnSurvey classifies the members that must return.

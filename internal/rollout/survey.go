@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 )
 
 // maxCause limits the message of a failure, in bytes.

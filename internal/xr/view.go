@@ -12,7 +12,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
+	"github.com/crosswatch-io/crosswatch/internal/kube/jsonhash"
 )
 
 // View returns the object as functions receive it. It omits the resource version, managed fields

@@ -14,8 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 )
@@ -30,7 +30,7 @@ func TestAdmissionPolicyAndOperatorGiveTheSameDenial(t *testing.T) {
 	x := env.Start(resources, "a", "b", "c", "d")
 	env.Eventually("all databases in the status", env.HasField(x, int64(4), "status", xr.FieldRecords, "protectedData", "count"))
 
-	want := protect.NewRules(nil).Denial(env.Get(x), nil, "")
+	want := protection.NewRules(nil).Denial(env.Get(x), nil, "")
 	if !strings.Contains(want, " and 1 more. ") {
 		t.Fatalf("got the denial %q, want one that counts the fourth database", want)
 	}

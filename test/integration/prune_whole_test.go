@@ -27,8 +27,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/prune"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 )
@@ -126,7 +126,7 @@ func (env *wholeEnv) expectIntact() {
 // atRisk names the objects whose data a deletion of the root would lose.
 func (env *wholeEnv) atRisk() (names []string) {
 	for _, obj := range slices.Concat(env.provider.List(), env.kept) {
-		if now := env.Get(obj); !protect.Orphans(now) && len(now.GetOwnerReferences()) > 0 {
+		if now := env.Get(obj); !protection.Orphans(now) && len(now.GetOwnerReferences()) > 0 {
 			names = append(names, xr.IDOf(now).String())
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/leader"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
-	"github.com/crosswatch-io/crosswatch/internal/leader"
 )
 
 // The API server authorizes a list with a metadata.name field selector against resourceNames.

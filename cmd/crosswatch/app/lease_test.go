@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	"github.com/crosswatch-io/crosswatch/internal/leader"
+	"github.com/crosswatch-io/crosswatch/internal/kube/leader"
 )
 
 func TestCheckCrossplaneConflict(t *testing.T) {

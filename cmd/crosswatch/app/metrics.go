@@ -22,13 +22,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/rollout"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/history"
+	"github.com/crosswatch-io/crosswatch/internal/engine/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
-	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 	"github.com/crosswatch-io/crosswatch/internal/query"
-	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 

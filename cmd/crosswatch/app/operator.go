@@ -31,21 +31,21 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
-	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/convergence"
+	"github.com/crosswatch-io/crosswatch/internal/engine/history"
+	"github.com/crosswatch-io/crosswatch/internal/engine/history/tracing"
+	"github.com/crosswatch-io/crosswatch/internal/engine/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
-	"github.com/crosswatch-io/crosswatch/internal/history"
-	"github.com/crosswatch-io/crosswatch/internal/history/tracing"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
-	"github.com/crosswatch-io/crosswatch/internal/leader"
-	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
+	"github.com/crosswatch-io/crosswatch/internal/kube/leader"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
@@ -60,7 +60,7 @@ type operator struct {
 	mgr         ctrl.Manager
 	clients     clients
 	engine      *engine.Engine
-	usages      *protection.Index // nil except in the default shard
+	usages      *kubeusage.Index // nil except in the default shard
 	connections functionConnections
 	inspector   function.Inspector // nil unless --inspect is set
 	responses   *functionrunner.Responses

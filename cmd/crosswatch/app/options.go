@@ -11,18 +11,18 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/logging"
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
+	"github.com/crosswatch-io/crosswatch/internal/engine/history"
+	"github.com/crosswatch-io/crosswatch/internal/engine/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
-	"github.com/crosswatch-io/crosswatch/internal/history"
-	"github.com/crosswatch-io/crosswatch/internal/leader"
-	"github.com/crosswatch-io/crosswatch/internal/logging"
-	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/kube/leader"
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )

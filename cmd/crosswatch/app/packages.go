@@ -21,7 +21,7 @@ import (
 	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
 	"github.com/crosswatch-io/crosswatch/controllers/pkg/resolver"
 	pkgrevision "github.com/crosswatch-io/crosswatch/controllers/pkg/revision"
-	"github.com/crosswatch-io/crosswatch/internal/consent"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 )

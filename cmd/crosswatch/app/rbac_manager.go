@@ -22,7 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
-	"github.com/crosswatch-io/crosswatch/internal/leader"
+	"github.com/crosswatch-io/crosswatch/internal/kube/leader"
 )
 
 // RBACManagerCommand is the subcommand that runs the RBAC manager instead of the operator.

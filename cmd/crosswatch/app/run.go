@@ -13,12 +13,11 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine/restore"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/logging"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
+	"github.com/crosswatch-io/crosswatch/internal/kube/leader"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
-	"github.com/crosswatch-io/crosswatch/internal/leader"
-	"github.com/crosswatch-io/crosswatch/internal/logging"
 )
 
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
@@ -101,7 +100,7 @@ func runMonitored(ctx context.Context, cfg *rest.Config, o Options, run func(con
 	if err != nil {
 		return err
 	}
-	return restore.Run(logr.NewContext(ctx, logger), cfg, func(ctx context.Context, cfg *rest.Config, monitor *store.Monitor) error {
+	return runAcrossRestores(logr.NewContext(ctx, logger), cfg, func(ctx context.Context, cfg *rest.Config, monitor *store.Monitor) error {
 		return run(ctx, cfg, o, monitor)
 	})
 }

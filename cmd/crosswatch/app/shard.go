@@ -16,7 +16,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	"github.com/crosswatch-io/crosswatch/internal/engine/convergence"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 )
 
 // handoffCatchUpTimeout limits how long a failing watch can delay the handoff of an XRD.

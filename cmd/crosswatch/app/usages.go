@@ -7,12 +7,12 @@ import (
 	"context"
 
 	"github.com/crosswatch-io/crosswatch/controllers/usage"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 )
 
 // setUpUsages adds the Usage controllers and sets op.usages.
 func (op *operator) setUpUsages(ctx context.Context) error {
-	index, err := protection.NewIndex(ctx, op.mgr.GetCache(), op.mgr.GetAPIReader())
+	index, err := kubeusage.NewIndex(ctx, op.mgr.GetCache(), op.mgr.GetAPIReader())
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/preflight"
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 )
 
 type command struct {

@@ -25,8 +25,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/preflight"
+	"github.com/crosswatch-io/crosswatch/internal/kube/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 	"github.com/crosswatch-io/crosswatch/test/framework/golden"
 )
 

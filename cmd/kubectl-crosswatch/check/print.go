@@ -12,7 +12,7 @@ import (
 	"github.com/fatih/color"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/preflight"
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 )
 
 const (

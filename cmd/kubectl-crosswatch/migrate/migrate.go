@@ -23,7 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/check"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rehearse"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/migration"
+	"github.com/crosswatch-io/crosswatch/internal/migration"
 )
 
 const commonHelp = `

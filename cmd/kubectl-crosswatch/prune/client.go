@@ -24,7 +24,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/gitops"
+	"github.com/crosswatch-io/crosswatch/internal/kube/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 

@@ -25,11 +25,11 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // roundInterval is shorter than pollInterval, because an orphaner reads one tree and waits many times.
@@ -191,7 +191,7 @@ func (o *orphaner) pause(ctx context.Context) (waitsFor string, _ error) {
 // pausePublishers keeps providers from restoring the owners of connection Secrets.
 func (o *orphaner) pausePublishers(ctx context.Context) (waitsFor string, _ error) {
 	for _, n := range o.tree.with(roleManaged) {
-		if _, publishes := protect.ConnectionSecret(n.Unstructured); !publishes || n.hasStopped() {
+		if _, publishes := protection.ConnectionSecret(n.Unstructured); !publishes || n.hasStopped() {
 			continue
 		}
 		if !n.hasPause() {
@@ -311,7 +311,7 @@ func (o *orphaner) deleteRoot(ctx context.Context) (string, error) {
 	if root.IsDeleting() {
 		return "", o.patch(ctx, "resume", root, identity.PausePatch(true))
 	}
-	confirms := !protect.IsConfirmed(root)
+	confirms := !protection.IsConfirmed(root)
 	if confirms {
 		if err := o.patch(ctx, "confirm the deletion of", root, object{"metadata": object{"annotations": object{v1alpha1.AnnotationAllowDeletion: "true"}}}); err != nil {
 			return "", err

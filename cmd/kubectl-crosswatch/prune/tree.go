@@ -20,8 +20,8 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // A role decides what --all-resources does with an object.
@@ -74,7 +74,7 @@ func (n *node) isAtRisk() bool {
 	if n.role == roleOther {
 		return len(n.GetOwnerReferences()) > 0
 	}
-	return n.role == roleManaged && !protect.Orphans(n.Unstructured)
+	return n.role == roleManaged && !protection.Orphans(n.Unstructured)
 }
 
 // A tree lists parents before their children, and was read in that order.
@@ -99,7 +99,7 @@ func (t tree) covers(data xr.ProtectedData) bool {
 func (o *orphaner) newNode(obj *unstructured.Unstructured, parent *node) *node {
 	n := &node{XR: xr.New(obj, false), parent: parent}
 	kind := obj.GroupVersionKind().GroupKind()
-	switch _, canOrphan := protect.OrphanSpec(obj); {
+	switch _, canOrphan := protection.OrphanSpec(obj); {
 	case parent != nil && !model.Owns(parent.Unstructured, obj):
 		n.role = roleOther // It is not deleted with its parent, whatever its kind.
 	case o.composites.Has(kind):
@@ -148,7 +148,7 @@ func childrenOf(n *node) (ids []xr.ObjectID) {
 			ids = append(ids, xr.ObjectID{APIVersion: ref.GVK.GroupVersion().String(), Kind: ref.GVK.Kind, Namespace: ref.Namespace, Name: ref.Name})
 		}
 	}
-	if secret, ok := protect.ConnectionSecret(n.Unstructured); ok && n.role != roleOther {
+	if secret, ok := protection.ConnectionSecret(n.Unstructured); ok && n.role != roleOther {
 		ids = append(ids, xr.ObjectID{APIVersion: "v1", Kind: "Secret", Namespace: secret.Namespace, Name: secret.Name})
 	}
 	return ids

@@ -16,7 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/kube/manifest"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 

@@ -18,9 +18,9 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // maxInspected limits the XRs whose resources abort reads, because an abort is usually urgent.
@@ -80,7 +80,7 @@ func (c *command) printReturns(ctx context.Context, p *v1alpha1.RolloutPolicy) e
 		return err
 	}
 	policies, _ := cli.ProtectionPolicies(ctx, c.client.Dynamic) // Without them, fewer resources count as protected.
-	rules := protect.NewRules(policies)
+	rules := protection.NewRules(policies)
 	revisions := c.client.Delays(ctx).revisionsOf(ctx, p.Spec.CompositionRef.Name)
 	count := 0
 	for _, object := range list.Items {
@@ -102,7 +102,7 @@ func (c *command) printReturns(ctx context.Context, p *v1alpha1.RolloutPolicy) e
 }
 
 // printCreated prints the resources at any depth below the parent that were created since the time.
-func (c *command) printCreated(ctx context.Context, parent *unstructured.Unstructured, since time.Time, rules *protect.Rules, seen sets.Set[xr.Ref]) {
+func (c *command) printCreated(ctx context.Context, parent *unstructured.Unstructured, since time.Time, rules *protection.Rules, seen sets.Set[xr.Ref]) {
 	for _, ref := range childrenOf(parent) {
 		if seen.Has(ref) {
 			continue
@@ -116,7 +116,7 @@ func (c *command) printCreated(ctx context.Context, parent *unstructured.Unstruc
 		name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
 		switch {
 		case object.GetCreationTimestamp().Time.Before(since):
-		case rules.Classify(protect.Subject{Object: object, XR: parent, ResourceName: name}) == protect.Protected:
+		case rules.Classify(protection.Subject{Object: object, XR: parent, ResourceName: name}) == protection.Protected:
 			c.printf("    probably holds the protected %s/%s until you prune it", ref.Kind, ref.Name)
 		default:
 			c.printf("    probably deletes %s/%s", ref.Kind, ref.Name)

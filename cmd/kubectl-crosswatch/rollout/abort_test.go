@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic/fake"
 
-	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/kube/manifest"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 

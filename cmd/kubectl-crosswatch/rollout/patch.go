@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/gitops"
+	"github.com/crosswatch-io/crosswatch/internal/kube/gitops"
 )
 
 // observeTimeout limits how long a write waits for a current status.

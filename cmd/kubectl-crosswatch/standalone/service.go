@@ -30,7 +30,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
@@ -38,10 +37,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/migration"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/portforward"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/preflight"
+	"github.com/crosswatch-io/crosswatch/internal/kube/portforward"
+	"github.com/crosswatch-io/crosswatch/internal/migration"
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 

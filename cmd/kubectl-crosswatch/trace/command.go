@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // Values of --show-package-dependencies and --show-package-revisions.
@@ -50,7 +50,7 @@ type command struct {
 	query   querier
 
 	// rules is read on first use, and not again during --watch.
-	rules     *protect.Rules
+	rules     *protection.Rules
 	rulesOnce sync.Once
 }
 

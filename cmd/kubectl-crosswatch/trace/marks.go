@@ -17,8 +17,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // maxDoneAge limits how long a table shows a completed deletion.
@@ -32,12 +32,12 @@ type held struct {
 }
 
 // readRules falls back to the built-in list. That is normal for a tenant, and needs no warning.
-func (b *builder) readRules(ctx context.Context) *protect.Rules {
+func (b *builder) readRules(ctx context.Context) *protection.Rules {
 	policies, err := cli.ProtectionPolicies(ctx, b.reader.client)
 	if err != nil && !apierrors.IsForbidden(err) {
 		b.warn("only built-in kinds are marked as protected: " + err.Error())
 	}
-	return protect.NewRules(policies)
+	return protection.NewRules(policies)
 }
 
 // mark records which children of an XR or claim are protected or held.
@@ -49,14 +49,14 @@ func (b *builder) mark(ctx context.Context, parent *node, children []*node) {
 		n.Protected = n.Held != nil && n.Held.Reason == xr.HoldProtected
 		if name := n.field("metadata", "annotations", v1.AnnotationCompositionResourceName); name != "" && !n.Protected {
 			b.rulesOnce.Do(func() { b.rules = b.readRules(ctx) })
-			n.Protected = b.rules.Classify(protect.Subject{Object: n.Object, XR: parent.Object, ResourceName: name}) == protect.Protected
+			n.Protected = b.rules.Classify(protection.Subject{Object: n.Object, XR: parent.Object, ResourceName: name}) == protection.Protected
 		}
 	}
 }
 
 // denial needs only the object's status, so it is also correct for a tenant.
 func (n *node) denial() string {
-	data := protect.DeniedData(n.Object, metav1.DeletePropagationBackground)
+	data := protection.DeniedData(n.Object, metav1.DeletePropagationBackground)
 	if data.Count == 0 {
 		return ""
 	}

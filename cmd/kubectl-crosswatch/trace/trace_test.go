@@ -26,7 +26,7 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/kube/manifest"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/test/framework/golden"
 )

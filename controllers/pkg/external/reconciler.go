@@ -22,8 +22,8 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )

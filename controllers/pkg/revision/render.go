@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/managedkind"
+	"github.com/crosswatch-io/crosswatch/internal/kube/managedkind"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
 // isAvailable reports whether the revision's Deployment is healthy. A function needs a pod, whereas

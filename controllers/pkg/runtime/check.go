@@ -18,7 +18,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
 // Checker validates Functions and DeploymentRuntimeConfigs at admission. It is safe for concurrent

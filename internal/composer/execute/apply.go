@@ -18,17 +18,17 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/history"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // Resources are applied in stages, so that an object does not race with one that its admission or
@@ -242,7 +242,7 @@ func deletionAttemptOf(obj *unstructured.Unstructured) metav1.DeletionPropagatio
 // applyChecked sends a request that has passed all checks.
 func (e *executor) applyChecked(ctx context.Context, t *task, req apply.Request) (err error) {
 	// After the cache was read, a claim can create or bind an XR, and a managed resource can appear.
-	writesManaged := !e.values.Job.IsPreview() && protect.IsManaged(req.Object)
+	writesManaged := !e.values.Job.IsPreview() && protection.IsManaged(req.Object)
 	req.CreateOnly = e.isClaimable(ctx, req) || writesManaged
 	req.Object = xr.WithoutEmptyReferences(req.Object, req.Live, req.FieldManager)
 	if req.Live == nil {

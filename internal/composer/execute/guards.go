@@ -17,7 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 func updateOf(req apply.Request) guard.Update {
@@ -61,7 +61,7 @@ func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request)
 	}
 	node := model.Overwrite{Resource: t.resource, Live: req.Live, Observed: t.observed}.Node()
 	class := guard.AddressClassOf(&e.values.Job, e.values.Observed.Rules, node)
-	if class == protect.Protected {
+	if class == protection.Protected {
 		if len(verdict.Refused) > 0 {
 			e.refuse(t, verdict.Refused)
 			return req, nil
@@ -70,8 +70,8 @@ func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request)
 			req.Object = without(req.Object, c.AddressPart)
 		}
 	}
-	followsProtected := class == protect.Unprotected && e.values.Plan.Guards.KeepsNames
-	keepsName := class == protect.Protected || followsProtected
+	followsProtected := class == protection.Unprotected && e.values.Plan.Guards.KeepsNames
+	keepsName := class == protection.Protected || followsProtected
 	if dropsName && keepsName {
 		return e.keepExternalName(ctx, t, req)
 	}
@@ -91,13 +91,13 @@ func (e *executor) refuse(t *task, changes []guard.Change) {
 
 // withoutEmptyExternalName treats an empty name as omitted. A provider would fill it in after each apply.
 func withoutEmptyExternalName(req apply.Request) *unstructured.Unstructured {
-	if guard.ExternalNameOf(req.Live) != "" && guard.ExternalNameOf(req.Object) == "" && protect.IsManaged(req.Live) {
-		return without(req.Object, protect.ExternalName)
+	if guard.ExternalNameOf(req.Live) != "" && guard.ExternalNameOf(req.Object) == "" && protection.IsManaged(req.Live) {
+		return without(req.Object, protection.ExternalName)
 	}
 	return req.Object
 }
 
-func without(obj *unstructured.Unstructured, part *protect.AddressPart) *unstructured.Unstructured {
+func without(obj *unstructured.Unstructured, part *protection.AddressPart) *unstructured.Unstructured {
 	if _, found, _ := unstructured.NestedFieldNoCopy(obj.Object, part.Path...); found {
 		obj = obj.DeepCopy()
 		unstructured.RemoveNestedField(obj.Object, part.Path...)
@@ -111,7 +111,7 @@ func (e *executor) keepExternalName(ctx context.Context, t *task, req apply.Requ
 	t.keptName = true
 	if e.values.Job.IsPreview() { // A dry run would not see the second owner.
 		req.Object = req.Object.DeepCopy()
-		return req, unstructured.SetNestedField(req.Object.Object, name, protect.ExternalName.Path...)
+		return req, unstructured.SetNestedField(req.Object.Object, name, protection.ExternalName.Path...)
 	}
 	keep := req
 	keep.Object = cluster.IdentityOnly(req.Live)
@@ -143,7 +143,7 @@ func (e *executor) recordGuards(t *task) {
 	// Providers default the external name to the object's name.
 	old := guard.ExternalNameOf(before)
 	now := cmp.Or(guard.ExternalNameOf(t.stored), t.stored.GetName())
-	if old != "" && old != now && protect.IsManaged(before) {
+	if old != "" && old != now && protection.IsManaged(before) {
 		out.Abandoned = append(out.Abandoned, e.values.Desired.Pipeline.Secrets.Text(fmt.Sprintf(
 			"resource %q: the external name of %s changes from %q to %q, which abandons the external resource and its data: revert the change to go on using them",
 			res.Name, res.Ref, old, now)))
@@ -158,7 +158,7 @@ func notesOf(t *task) (notes []string) {
 	if t.keptName {
 		notes = append(notes, fmt.Sprintf("resource %q: the pipeline no longer sets the external name of the protected %s, which keeps it", res.Name, res.Ref))
 	}
-	if protect.Orphans(t.request.Live) && !guard.OrphansAfterResume(t.stored, res.Object) {
+	if protection.Orphans(t.request.Live) && !guard.OrphansAfterResume(t.stored, res.Object) {
 		notes = append(notes, fmt.Sprintf(
 			"resource %q: deleting %s would no longer orphan its external resource, but destroy it", res.Name, res.Ref))
 	}

@@ -20,14 +20,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/engine/history"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // remove executes the removals. It is the only place where a reconcile deletes a composed resource.
@@ -143,7 +143,7 @@ func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err er
 }
 
 func (e *executor) detachSecret(ctx context.Context, o *model.Observation) (done bool, err error) {
-	name, ok := protect.ConnectionSecret(o.Object)
+	name, ok := protection.ConnectionSecret(o.Object)
 	if !ok {
 		return true, nil
 	}
@@ -168,7 +168,7 @@ func (e *executor) update(ctx context.Context, w model.Write) (done bool, err er
 		return false, err
 	}
 	e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: w.Object.Ref})
-	if w.Op == model.Orphan && !protect.Orphans(stored) {
+	if w.Op == model.Orphan && !protection.Orphans(stored) {
 		return false, errors.New("the API server did not store the policy: check the admission webhooks and the CRD of the kind")
 	}
 	return true, nil

@@ -10,8 +10,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // Informers cache only the managed fields of the operator and of Crossplane. The rules in this file
@@ -19,7 +19,7 @@ import (
 
 // A Change is a part of an address that an update replaces. To is empty if it removes the part.
 type Change struct {
-	*protect.AddressPart
+	*protection.AddressPart
 	From, To string
 }
 
@@ -35,20 +35,20 @@ type AddressVerdict struct {
 // CheckAddress returns the verdict for a protected object. It is zero unless that is an MR.
 func (u Update) CheckAddress(defaults model.ConfigDefaults) (v AddressVerdict) {
 	for _, c := range u.AddressChanges(defaults) {
-		if c.AddressPart == protect.ExternalName && !u.pipelineChoseName() {
+		if c.AddressPart == protection.ExternalName && !u.pipelineChoseName() {
 			v.Ignored = append(v.Ignored, c)
 		} else {
 			v.Refused = append(v.Refused, c)
 		}
 	}
-	for _, part := range protect.AddressOf(u.Live) {
+	for _, part := range protection.AddressOf(u.Live) {
 		value, found, _ := unstructured.NestedFieldNoCopy(u.Desired.Object, part.Path...)
 		isEmpty := value == nil || value == ""
 		if found && isEmpty && part.In(u.Live) != "" {
 			v.Ignored = append(v.Ignored, Change{AddressPart: part, From: part.In(u.Live)})
 		}
 	}
-	if v.IsZero() || protect.MayChangeAddress(u.Live, u.Desired) {
+	if v.IsZero() || protection.MayChangeAddress(u.Live, u.Desired) {
 		return AddressVerdict{}
 	}
 	return v
@@ -59,10 +59,10 @@ func (v AddressVerdict) IsZero() bool { return len(v.Refused)+len(v.Ignored) == 
 
 // AddressChanges returns all changes, including allowed ones, except an omitted external name.
 func (u Update) AddressChanges(defaults model.ConfigDefaults) (changes []Change) {
-	for _, part := range protect.AddressOf(u.Live) {
+	for _, part := range protection.AddressOf(u.Live) {
 		value := part.In(u.Desired)
 		if value == "" {
-			if part == protect.ExternalName || !u.removes(part) {
+			if part == protection.ExternalName || !u.removes(part) {
 				continue
 			}
 			value = defaults[u.Desired.GroupVersionKind()][part.ConfigField()]
@@ -76,19 +76,19 @@ func (u Update) AddressChanges(defaults model.ConfigDefaults) (changes []Change)
 
 // NeedsDefaults reports whether the verdict depends on the ConfigDefaults of the object's kind.
 func (u Update) NeedsDefaults() bool {
-	return slices.ContainsFunc(protect.AddressOf(u.Live), func(part *protect.AddressPart) bool {
+	return slices.ContainsFunc(protection.AddressOf(u.Live), func(part *protection.AddressPart) bool {
 		return part.ConfigField() != "" && u.removes(part)
 	})
 }
 
 // DropsName reports whether the update would remove the name of an MR's external resource.
 func (u Update) DropsName() bool {
-	return protect.IsManaged(u.Live) && u.removes(protect.ExternalName) && !protect.MayLoseName(u.Live)
+	return protection.IsManaged(u.Live) && u.removes(protection.ExternalName) && !protection.MayLoseName(u.Live)
 }
 
 // removes reports whether the update omits a stored part that a pipeline applied. That includes the
 // fields of another XR and of Crossplane's client-side composition, which the apply takes over.
-func (u Update) removes(part *protect.AddressPart) bool {
+func (u Update) removes(part *protection.AddressPart) bool {
 	if part.In(u.Desired) != "" || part.In(u.Live) == "" {
 		return false
 	}
@@ -105,6 +105,6 @@ func (u Update) removes(part *protect.AddressPart) bool {
 func (u Update) pipelineChoseName() bool {
 	return slices.ContainsFunc(xr.ManagedFields(u.Live), func(e xr.ManagedFieldsEntry) bool {
 		isPipeline := v1.IsOwner(e.Manager) || e.Manager == v1.ClientSideManager || e.Manager == v1.ExternalNameFieldManager
-		return isPipeline && e.Owns(protect.ExternalName.Path...)
+		return isPipeline && e.Owns(protection.ExternalName.Path...)
 	})
 }

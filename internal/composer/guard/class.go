@@ -8,36 +8,36 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // ClassOf returns the object's protection against deletion.
-func ClassOf(job *model.Job, rules *protect.Rules, n *model.Node) protect.Class {
-	return classOf(protect.Subject{Object: n.Object, XR: job.XR.Unstructured}, rules, n)
+func ClassOf(job *model.Job, rules *protection.Rules, n *model.Node) protection.Class {
+	return classOf(protection.Subject{Object: n.Object, XR: job.XR.Unstructured}, rules, n)
 }
 
 // AddressClassOf returns the protection of a managed resource's address, which it also has while it
 // only observes.
-func AddressClassOf(job *model.Job, rules *protect.Rules, n *model.Node) protect.Class {
-	return classOf(protect.Subject{Object: n.Object, XR: job.XR.Unstructured, ForAddress: true}, rules, n)
+func AddressClassOf(job *model.Job, rules *protection.Rules, n *model.Node) protection.Class {
+	return classOf(protection.Subject{Object: n.Object, XR: job.XR.Unstructured, ForAddress: true}, rules, n)
 }
 
 // classOf also tries the object's former resource names, so that a rename evades no rule.
-func classOf(subject protect.Subject, rules *protect.Rules, n *model.Node) protect.Class {
+func classOf(subject protection.Subject, rules *protection.Rules, n *model.Node) protection.Class {
 	switch {
 	case n.Name == "" && n.Ref.GVK == corev1.SchemeGroupVersion.WithKind("Secret"):
-		return protect.Unprotected // The connection Secret of a nested XR is no reason to hold that XR.
+		return protection.Unprotected // The connection Secret of a nested XR is no reason to hold that XR.
 	case n.Unmoved != "":
-		return protect.Protected // The move was meant to keep the object.
+		return protection.Protected // The move was meant to keep the object.
 	}
 	if n.Parent != nil {
 		subject.XR = n.Parent.Object
 	}
-	class := protect.Exempt
+	class := protection.Exempt
 	for _, name := range append([]string{n.Name}, identity.FormerNames(n.Observation)...) {
 		subject.ResourceName = name
 		class = max(class, rules.Classify(subject))
-		if class == protect.Exempt {
+		if class == protection.Exempt {
 			break
 		}
 	}

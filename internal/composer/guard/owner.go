@@ -14,8 +14,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // Existing is an object that an XR would use as one of its own.
@@ -93,7 +93,7 @@ func (e Existing) foreignError() error {
 // managed resource, or the removal of its owner reference, with which a user keeps it out of a teardown.
 func (e Existing) MustNotApply() bool {
 	if e.Controls(e.Object) {
-		return e.Object.GetDeletionTimestamp() != nil && protect.Orphans(e.Object)
+		return e.Object.GetDeletionTimestamp() != nil && protection.Orphans(e.Object)
 	}
 	return e.XR.IsDeleting() && e.ObservedAt(e.Ref) != nil
 }

@@ -14,9 +14,9 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // ErrRefused means that the pipeline changes the address of a protected managed resource.
@@ -55,7 +55,7 @@ func Refusal(v *model.Values, res *model.Resource, changes []Change) error {
 // confirmation returns the kubectl arguments that make all changes in one write, so that the
 // provider never sees a mixture of two addresses.
 func confirmation(target string, changes []Change) string {
-	if len(changes) == 1 && changes[0].AddressPart == protect.ExternalName {
+	if len(changes) == 1 && changes[0].AddressPart == protection.ExternalName {
 		return fmt.Sprintf("annotate %s --overwrite %s=%s", target, v1.AnnotationExternalName, shellQuote(changes[0].To))
 	}
 	patch := map[string]any{}

@@ -12,8 +12,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // An Update is a server-side apply of an existing object.
@@ -34,12 +34,12 @@ func (u Update) hasApplied(path ...string) bool {
 // and the resume that follows it, although it would orphan it now. It assumes that a policy that the update removes
 // gets the default, which destroys.
 func (u Update) IsDestructive() bool {
-	if !protect.Orphans(u.Live) {
+	if !protection.Orphans(u.Live) {
 		return false
 	}
 	desired, _ := u.Desired.Object["spec"].(map[string]any)
 	policies := map[string]any{}
-	for _, field := range protect.PolicyFields {
+	for _, field := range protection.PolicyFields {
 		if desired[field] != nil || u.hasApplied("spec", field) {
 			policies[field] = desired[field]
 		}
@@ -47,13 +47,13 @@ func (u Update) IsDestructive() bool {
 	return !OrphansAfterResume(withSpec(u.Live, policies), u.Desired)
 }
 
-// OrphansAfterResume is like protect.Orphans, but includes the policies that ResumePatch restores.
+// OrphansAfterResume is like protection.Orphans, but includes the policies that ResumePatch restores.
 func OrphansAfterResume(applied, desired *unstructured.Unstructured) bool {
 	if xr.IsPausedByHold(applied) {
 		restored, _ := ResumePatch(applied, desired)["spec"].(map[string]any)
 		applied = withSpec(applied, restored)
 	}
-	return protect.Orphans(applied)
+	return protection.Orphans(applied)
 }
 
 // ResumePatch returns the JSON merge patch that undoes a pause and an unfinished prune, except in the fields
@@ -66,7 +66,7 @@ func ResumePatch(paused, desired *unstructured.Unstructured) map[string]any {
 	var former map[string]any
 	if json.Unmarshal([]byte(paused.GetAnnotations()[v1.AnnotationPausedByHold]), &former) == nil && former != nil {
 		spec, _ := desired.Object["spec"].(map[string]any)
-		policies, _ := protect.OrphanSpec(paused) // A tenant may be able to write the annotation.
+		policies, _ := protection.OrphanSpec(paused) // A tenant may be able to write the annotation.
 		maps.DeleteFunc(former, func(field string, _ any) bool { return spec[field] != nil || policies[field] == nil })
 		patch["spec"] = former
 	}
@@ -85,4 +85,4 @@ func withSpec(obj *unstructured.Unstructured, fields map[string]any) *unstructur
 }
 
 // ExternalNameOf returns the object's external name, or "".
-func ExternalNameOf(obj *unstructured.Unstructured) string { return protect.ExternalName.In(obj) }
+func ExternalNameOf(obj *unstructured.Unstructured) string { return protection.ExternalName.In(obj) }

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // assess returns a Decision without holds: the deletions that need consent, their effects, and the ID
@@ -95,8 +95,8 @@ func (a *assessment) includeTogether(verdicts []model.Verdict) {
 
 // isExempt reports whether exemptions match the resource, and all that is composed below it.
 func isExempt(c model.Candidate) bool {
-	return c.Objects[0].Class == protect.Exempt &&
-		!slices.ContainsFunc(c.Objects, func(o model.ObjectFacts) bool { return o.Class != protect.Exempt && o.ResourceName != "" })
+	return c.Objects[0].Class == protection.Exempt &&
+		!slices.ContainsFunc(c.Objects, func(o model.ObjectFacts) bool { return o.Class != protection.Exempt && o.ResourceName != "" })
 }
 
 // isTogether reports whether the candidate's omission started within the window of another's start.
@@ -183,7 +183,7 @@ func (a *assessment) verdictOn(c model.Candidate) (v model.Verdict) {
 
 // continueRestoredHold continues a hold whose cause was not restored, or not yet.
 func continueRestoredHold(c model.Candidate, v *model.Verdict) {
-	if c.HeldInBackup && !v.NeedsConsent && c.Unknown == "" && c.Objects[0].Class != protect.Exempt {
+	if c.HeldInBackup && !v.NeedsConsent && c.Unknown == "" && c.Objects[0].Class != protection.Exempt {
 		v.NeedsConsent = true
 		v.Resources[0].Reason = xr.HoldProtected
 	}
@@ -213,7 +213,7 @@ func (a *assessment) describe(o model.ObjectFacts) xr.HeldResource {
 // reasonFor returns why the object's deletion needs consent, or "". It also continues a hold whose
 // cause has disappeared, such as a ProtectionPolicy or a protected sharer: an absence is not consent.
 func (a *assessment) reasonFor(o model.ObjectFacts, r xr.HeldResource) xr.HoldReason {
-	exempt := o.Class == protect.Exempt
+	exempt := o.Class == protection.Exempt
 	stoppedOrphaning := r.Effect == xr.EffectDestroys && a.listed[o.UID].Effect == xr.EffectOrphans
 	replaced := o.ChangesKind || o.Reason == xr.HoldReplaced
 	switch {
@@ -237,12 +237,12 @@ func (a *assessment) isShared(o model.ObjectFacts, r xr.HeldResource) bool {
 		return o.Effect == xr.EffectDestroys || a.wasHeldAs(o, xr.HoldShared)
 	}
 	sharerIsGone := a.wasHeldAs(o, xr.HoldShared) && len(a.Remaining[o.External.Identity]) == 0
-	return sharerIsGone && o.Class != protect.Exempt && r.Effect == xr.EffectDestroys
+	return sharerIsGone && o.Class != protection.Exempt && r.Effect == xr.EffectDestroys
 }
 
 func (a *assessment) isProtected(o model.ObjectFacts) bool {
-	staysProtected := o.Class != protect.Exempt && a.wasHeldAs(o, xr.HoldProtected)
-	return o.Class == protect.Protected || staysProtected
+	staysProtected := o.Class != protection.Exempt && a.wasHeldAs(o, xr.HoldProtected)
+	return o.Class == protection.Protected || staysProtected
 }
 
 func (a *assessment) wasHeldAs(o model.ObjectFacts, reason xr.HoldReason) bool {

@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // keptExternal returns the external resource that no other object may destroy while this one is held.
-func keptExternal(o model.ObjectFacts) protect.External {
+func keptExternal(o model.ObjectFacts) protection.External {
 	if o.PausedUnprotected {
-		return protect.External{}
+		return protection.External{}
 	}
 	return o.External
 }
@@ -83,7 +83,7 @@ func uncomposedCause(in model.DeletionFacts, c model.Candidate) string {
 }
 
 func mayBecomeShared(o model.ObjectFacts) bool {
-	return o.External.Identity != "" && o.Effect == xr.EffectDestroys && o.Class != protect.Exempt
+	return o.External.Identity != "" && o.Effect == xr.EffectDestroys && o.Class != protection.Exempt
 }
 
 // previousHold returns the previous hold, under a new ID after a revert.
@@ -160,13 +160,13 @@ func spreadHolds(candidates []model.Candidate, verdicts []model.Verdict) {
 
 // A link connects a held candidate to others. One field is set.
 type link struct {
-	external    protect.External
+	external    protection.External
 	using, used string
 }
 
 // key is equal for links that may match.
 func (l link) key() link {
-	l.external = protect.External{Identity: l.external.Identity}
+	l.external = protection.External{Identity: l.external.Identity}
 	return l
 }
 

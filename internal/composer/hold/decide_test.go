@@ -14,13 +14,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 type option func(*model.Candidate)
 
-func candidate(name string, class protect.Class, options ...option) model.Candidate {
+func candidate(name string, class protection.Class, options ...option) model.Candidate {
 	c := model.Candidate{Objects: []model.ObjectFacts{{
 		HeldResource: xr.HeldResource{ObjectID: xr.ObjectID{Kind: "Thing", Name: name, UID: types.UID(name)}, Effect: xr.EffectDestroys}, Class: class,
 	}}}
@@ -31,15 +31,15 @@ func candidate(name string, class protect.Class, options ...option) model.Candid
 }
 
 func database(options ...option) model.Candidate {
-	return candidate("db", protect.Protected, options...)
+	return candidate("db", protection.Protected, options...)
 }
 func password(options ...option) model.Candidate {
-	return candidate("pw", protect.Unprotected, options...)
+	return candidate("pw", protection.Unprotected, options...)
 }
 
 // cache is omitted on its own, long after the other candidates.
 func cache(options ...option) model.Candidate {
-	return candidate("cache", protect.Unprotected, append(options, startedAt(time.Hour))...)
+	return candidate("cache", protection.Unprotected, append(options, startedAt(time.Hour))...)
 }
 
 func startedAt(offset time.Duration) option {
@@ -57,7 +57,7 @@ func withProtectedElsewhere(in model.DeletionFacts) model.DeletionFacts {
 }
 
 func nested(below ...model.Candidate) model.Candidate {
-	c := candidate("nested", protect.Unprotected)
+	c := candidate("nested", protection.Unprotected)
 	c.Objects[0].Effect = xr.EffectDeletes
 	for _, child := range below {
 		child.Objects[0].Below = "nested"
@@ -73,14 +73,14 @@ func external(c *model.Candidate)   { c.Objects[0].External.Identity = "x" }
 func orphaning(c *model.Candidate)  { c.Objects[0].Effect = xr.EffectOrphans }
 func marked(c *model.Candidate)     { c.Objects[0].Prune = []string{xr.OrphanEntry("old")} }
 func paused(c *model.Candidate)     { c.Objects[0].PausedUnprotected = true }
-func exempt(c *model.Candidate)     { c.Objects[0].Class = protect.Exempt }
+func exempt(c *model.Candidate)     { c.Objects[0].Class = protection.Exempt }
 
 func omitting(candidates ...model.Candidate) model.DeletionFacts {
 	return model.DeletionFacts{Candidates: candidates}
 }
 
 func withSharer(in model.DeletionFacts) model.DeletionFacts {
-	in.Remaining = model.Sharers{"x": {{External: protect.External{Identity: "x", ID: "a"}, Name: "Thing/sharer"}}}
+	in.Remaining = model.Sharers{"x": {{External: protection.External{Identity: "x", ID: "a"}, Name: "Thing/sharer"}}}
 	return in
 }
 
@@ -91,7 +91,7 @@ func withProtectedSharer(in model.DeletionFacts) model.DeletionFacts {
 }
 
 func withID(id string) option {
-	return func(c *model.Candidate) { c.Objects[0].External = protect.External{Identity: "x", ID: id} }
+	return func(c *model.Candidate) { c.Objects[0].External = protection.External{Identity: "x", ID: id} }
 }
 
 func changesKind(c *model.Candidate) { c.Objects[0].ChangesKind = true }
@@ -125,7 +125,7 @@ func TestHolds(t *testing.T) {
 	unreadable := nested()
 	unknown(&unreadable)
 	member := func(c *model.Candidate) { c.Objects[0].Reason = xr.HoldTogether }
-	usage := candidate("usage", protect.Unprotected, startedAt(time.Hour), func(c *model.Candidate) { c.Objects[0].Using, c.Objects[0].Used = "Thing/db", "Thing/cache" })
+	usage := candidate("usage", protection.Unprotected, startedAt(time.Hour), func(c *model.Candidate) { c.Objects[0].Using, c.Objects[0].Used = "Thing/db", "Thing/cache" })
 	for name, tc := range map[string]struct {
 		in   model.DeletionFacts
 		want string
@@ -135,9 +135,9 @@ func TestHolds(t *testing.T) {
 		"protected and orphans":   {omitting(database(orphaning)), "protected,ID=new,db=Orphans"},
 		"omitted together":        {omitting(database(), password(), cache()), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
 		"omitted alone":           {omitting(password()), "due"},
-		"at the window's ends":    {within(10, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protect.Unprotected, startedAt(21)))), "protected,protected,protected,ID=new,pw=Destroys,db=Destroys,role=Destroys"},
-		"outside the window":      {within(9, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protect.Unprotected, startedAt(21)))), "due,protected,due,ID=new,db=Destroys"},
-		"together with a member":  {within(10, omitting(database(), password(startedAt(10)), candidate("role", protect.Unprotected, startedAt(20)))), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
+		"at the window's ends":    {within(10, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protection.Unprotected, startedAt(21)))), "protected,protected,protected,ID=new,pw=Destroys,db=Destroys,role=Destroys"},
+		"outside the window":      {within(9, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protection.Unprotected, startedAt(21)))), "due,protected,due,ID=new,db=Destroys"},
+		"together with a member":  {within(10, omitting(database(), password(startedAt(10)), candidate("role", protection.Unprotected, startedAt(20)))), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
 		"together but exempt":     {omitting(database(), password(exempt)), "protected,due,ID=new,db=Destroys"},
 		"beside an unreadable XR": {omitting(unreadable, password(), cache()), "incomplete,incomplete,due"},
 		"member in a nested XR":   {omitting(nested(password(member))), "protected,ID=new,nested=Deletes,pw=Destroys"},
@@ -149,7 +149,7 @@ func TestHolds(t *testing.T) {
 		"sharer of shared data":   {withSharer(omitting(cache(external), database(external))), "shared,shared+protected,ID=new,cache=Orphans,db=Orphans"},
 		"namesake":                {withSharer(omitting(cache(withID("b")))), "due"},
 		"namesake of a held one":  {omitting(cache(withID("a")), database(withID("b"))), "due,protected,ID=new,db=Destroys"},
-		"another kind":            {omitting(password(changesKind), candidate("role", protect.Unprotected)), "protected,due,ID=new,pw=Destroys"},
+		"another kind":            {omitting(password(changesKind), candidate("role", protection.Unprotected)), "protected,due,ID=new,pw=Destroys"},
 		"another kind but exempt": {omitting(password(changesKind, exempt)), "due"},
 		"shared but orphans":      {withSharer(omitting(cache(external, orphaning))), "due"},
 		"sharer of a held one":    {omitting(cache(external), database(external)), "protected,protected,ID=new,cache=Destroys,db=Destroys"},
@@ -158,7 +158,7 @@ func TestHolds(t *testing.T) {
 		"nested without data":     {omitting(nested(cache(), password())), "due"},
 		"Usage of a held one":     {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
 		"restored":                {omitting(cache(func(c *model.Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
-		"XR yet to compose":       {model.DeletionFacts{Candidates: []model.Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: []model.Uncomposed{{time.Time{}.Add(time.Hour), "cause"}}}, "incomplete,due,due"},
+		"XR yet to compose":       {model.DeletionFacts{Candidates: []model.Candidate{cache(external), password(), candidate("app", protection.Unprotected)}, Uncomposed: []model.Uncomposed{{time.Time{}.Add(time.Hour), "cause"}}}, "incomplete,due,due"},
 		"teardown":                {withProtectedElsewhere(withSharer(model.DeletionFacts{Teardown: true, Candidates: []model.Candidate{database(external), password()}})), "due,due"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -188,7 +188,7 @@ func TestHowAHoldEnds(t *testing.T) {
 		"mark of an ended hold": {omitting(), omitting(database(marked)), "protected,ID=new,db=Destroys"},
 		"sharer disappears":     {sharer, confirming(omitting(cache(external))), "protected,ID=new,cache=Destroys"},
 		"sharer has another ID": {withSharer(omitting(cache(external))), withSharer(omitting(cache(withID("b")))), "grace"},
-		"policy disappears":     {one, omitting(candidate("db", protect.Unprotected)), "protected,ID=old,db=Destroys"},
+		"policy disappears":     {one, omitting(candidate("db", protection.Unprotected)), "protected,ID=old,db=Destroys"},
 		"exempted":              {both, omitting(database(exempt), password()), "grace,grace"},
 		"later omission":        {both, confirming(omitting(database(), password(), cache())), "due,due,due,ID=old,db=Destroys,pw=Destroys"},
 		"reverted elsewhere":    {withProtectedElsewhere(omitting(password())), omitting(password()), "grace"},
@@ -211,7 +211,7 @@ func TestHowAHoldEnds(t *testing.T) {
 func TestHoldThatIsTooLargeToListStaysHeld(t *testing.T) {
 	in := confirming(model.DeletionFacts{Next: xr.Hold{ID: "old"}})
 	for i := range MaxListed + 1 {
-		in.Candidates = append(in.Candidates, candidate(strconv.Itoa(i), protect.Protected))
+		in.Candidates = append(in.Candidates, candidate(strconv.Itoa(i), protection.Protected))
 	}
 	in.Candidates = append(in.Candidates, cache()) // The XR cannot store its start.
 	if d := Decide(in); d.Hold != nil || slices.ContainsFunc(d.Verdicts, model.Verdict.IsDue) || len(Causes(d)) != 1 {

@@ -17,8 +17,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // maxFormerNames limits the resource names that an object records.
@@ -315,8 +315,8 @@ func SuggestMoves(d *model.Draft, m *Match) xr.Moves {
 }
 
 func resembles(o *model.Observation, res *model.Resource) bool {
-	if external := protect.ExternalIdentity(res.Object); external != "" {
-		return external == protect.ExternalIdentity(o.Object)
+	if external := protection.ExternalIdentity(res.Object); external != "" {
+		return external == protection.ExternalIdentity(o.Object)
 	}
 	i := strings.LastIndex(o.Name, "-")
 	return i >= 0 && strings.HasSuffix(res.Name, o.Name[i:])

@@ -13,8 +13,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // The operator and the plugin write the same JSON merge patches, so that the operator can finish or undo
@@ -33,10 +33,10 @@ func PausePatch(paused bool) map[string]any {
 // pause keeps the provider from restoring the owner reference of the connection Secret.
 func OrphanPatch(obj *unstructured.Unstructured) (map[string]any, error) {
 	patch := PausePatch(true)
-	if protect.Orphans(obj) {
+	if protection.Orphans(obj) {
 		return patch, nil
 	}
-	spec, _ := protect.OrphanSpec(obj)
+	spec, _ := protection.OrphanSpec(obj)
 	return patch, replacePolicies(patch, &model.Observation{Object: obj}, spec)
 }
 

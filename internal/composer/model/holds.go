@@ -9,8 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // A HoldKind is a kind of hold. Its value is the name that diff prints.
@@ -38,11 +38,11 @@ type ObjectFacts struct {
 	// holds the object, if any.
 	xr.HeldResource
 
-	Class protect.Class
+	Class protection.Class
 	// ChangesKind is true if the object's resource name desires another kind, or did during its hold.
 	ChangesKind bool
 	// External is zero unless the object is a managed resource.
-	External protect.External
+	External protection.External
 	// Prune has the entries of the object's prune annotation.
 	Prune []string
 	// PausedUnprotected is true for an unprotected sharer that a hold has paused. It does not keep its successor from being

@@ -16,8 +16,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // SecretRef returns the reference to a Secret.
@@ -70,7 +70,7 @@ func KubectlTarget(ref dependency.Reference) string {
 
 // EffectOf returns the effect of deleting the object as it is.
 func EffectOf(obj *unstructured.Unstructured) xr.Effect {
-	if protect.Orphans(obj) {
+	if protection.Orphans(obj) {
 		return xr.EffectOrphans
 	}
 	_, namesXR := BoundXR(obj)
@@ -84,7 +84,7 @@ func EffectOf(obj *unstructured.Unstructured) xr.Effect {
 // CascadeEffectOf returns the effect on an object of deleting its XR. The XR first orphans the sharers
 // that a hold has paused.
 func CascadeEffectOf(obj *unstructured.Unstructured) xr.Effect {
-	if protect.OrphansWithXR(obj) {
+	if protection.OrphansWithXR(obj) {
 		return xr.EffectOrphans
 	}
 	return EffectOf(obj)

@@ -16,7 +16,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // ErrOrphaned means that a deleting XR has composed resources, but controls none of them. That is
@@ -46,7 +46,7 @@ type Observed struct {
 	// ConfigDefaults has only the kinds for which the pipeline has stopped naming a ProviderConfig.
 	ConfigDefaults ConfigDefaults
 	// Rules are compiled from the ProtectionPolicies whose resource versions are in Policies, by name.
-	Rules    *protect.Rules
+	Rules    *protection.Rules
 	Policies map[string]string
 }
 

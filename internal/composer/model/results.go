@@ -10,7 +10,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // ReasonInvalidResource is the reason of the warning about a resource that the API server rejects.
@@ -95,16 +95,16 @@ func (v *Values) Messages() []pipeline.Result {
 // stored addresses. Connection details often repeat them, which does not make them secret.
 func (v *Values) PublicNames() []string {
 	x := v.Job.XR
-	names := []string{x.GetNamespace(), x.GetName(), protect.ExternalName.In(x.Unstructured)}
+	names := []string{x.GetNamespace(), x.GetName(), protection.ExternalName.In(x.Unstructured)}
 	addSecret := func(obj *unstructured.Unstructured) {
-		if secret, ok := protect.ConnectionSecret(obj); ok {
+		if secret, ok := protection.ConnectionSecret(obj); ok {
 			names = append(names, secret.String())
 		}
 	}
 	for _, o := range v.Observed.Composed {
 		names = append(names, o.Name, o.Ref.String())
 		addSecret(o.Object)
-		for _, part := range protect.AddressOf(o.Object) {
+		for _, part := range protection.AddressOf(o.Object) {
 			names = append(names, part.In(o.Object))
 		}
 	}

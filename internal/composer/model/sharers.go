@@ -6,12 +6,12 @@ package model
 import (
 	"slices"
 
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // A Sharer is a managed resource that may have the same external resource as an undesired one.
 type Sharer struct {
-	protect.External
+	protection.External
 
 	// Name is "Kind/name".
 	Name string
@@ -34,7 +34,7 @@ func (all Sharers) Add(sharers ...Sharer) {
 
 // Find returns the zero value if there is no sharer. Otherwise it prefers one that is kept, and then
 // the first name, so that the status is stable.
-func (all Sharers) Find(external protect.External) (found Sharer) {
+func (all Sharers) Find(external protection.External) (found Sharer) {
 	for _, t := range all[external.Identity] {
 		isOnlyKept := t.Kept && !found.Kept
 		sortsFirst := t.Kept == found.Kept && t.Name < found.Name
@@ -47,4 +47,4 @@ func (all Sharers) Find(external protect.External) (found Sharer) {
 }
 
 // Has reports whether any of the managed resources may have the external resource.
-func (all Sharers) Has(external protect.External) bool { return all.Find(external).Name != "" }
+func (all Sharers) Has(external protection.External) bool { return all.Find(external).Name != "" }

@@ -14,15 +14,15 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-func readRules(ctx context.Context, c *cluster.Client) (rules *protect.Rules, versions map[string]string, _ error) {
+func readRules(ctx context.Context, c *cluster.Client) (rules *protection.Rules, versions map[string]string, _ error) {
 	var all watchv1alpha1.ProtectionPolicyList
 	if err := c.Cache.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, nil, fmt.Errorf("cannot list ProtectionPolicies: %w", err)
@@ -31,7 +31,7 @@ func readRules(ctx context.Context, c *cluster.Client) (rules *protect.Rules, ve
 	for i := range all.Items {
 		versions[all.Items[i].Name] = all.Items[i].ResourceVersion
 	}
-	return protect.NewRules(all.Items), versions, nil
+	return protection.NewRules(all.Items), versions, nil
 }
 
 func readDefinitions(ctx context.Context, c *cluster.Client) (model.Definitions, error) {
@@ -81,7 +81,7 @@ func remaining(v *model.Values) (found []*unstructured.Unstructured) {
 }
 
 // readProtectable returns the referenced objects that may be protected, and whether those are all.
-func readProtectable(ctx context.Context, c *cluster.Client, job *model.Job, rules *protect.Rules) (found []*unstructured.Unstructured, complete bool) {
+func readProtectable(ctx context.Context, c *cluster.Client, job *model.Job, rules *protection.Rules) (found []*unstructured.Unstructured, complete bool) {
 	if checkLimit(job) != nil {
 		return nil, false
 	}

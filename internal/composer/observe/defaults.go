@@ -12,10 +12,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // observeDefaults sets ConfigDefaults. It reads the API server, because CRDs are large, and the
@@ -24,7 +24,7 @@ func (o *observer) observeDefaults(ctx context.Context) error {
 	o.ConfigDefaults = model.ConfigDefaults{}
 	for _, u := range o.Overwrites(o.desired) {
 		update := guard.Update{Live: u.Live, Desired: u.Object}
-		if o.ConfigDefaults[u.Ref.GVK] != nil || !update.NeedsDefaults() || guard.AddressClassOf(o.job, o.Rules, u.Node()) != protect.Protected {
+		if o.ConfigDefaults[u.Ref.GVK] != nil || !update.NeedsDefaults() || guard.AddressClassOf(o.job, o.Rules, u.Node()) != protection.Protected {
 			continue
 		}
 		name := o.client.Informer(u.Ref).Resource().GroupResource().String()

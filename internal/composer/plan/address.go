@@ -8,7 +8,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // addresses is the decision on the addresses of the XR's protected managed resources.
@@ -46,7 +46,7 @@ func (p *planner) checkAddresses(updates []model.Overwrite) (a addresses) {
 // guardsAddress is false for an object that the XR may not write, whose address it must not disclose.
 func (p *planner) guardsAddress(u model.Overwrite) bool {
 	_, err := p.existing(u).CheckOwner(p.Job.ForbidAdoption)
-	return err == nil && guard.AddressClassOf(&p.Job, p.Observed.Rules, u.Node()) == protect.Protected
+	return err == nil && guard.AddressClassOf(&p.Job, p.Observed.Rules, u.Node()) == protection.Protected
 }
 
 func warnOfIgnored(u model.Overwrite, ignored []guard.Change) (warnings []pipeline.Result) {

@@ -19,8 +19,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -102,20 +102,20 @@ func (p *planner) candidateFor(o *model.Observation) model.Candidate {
 // markReplaced holds an object whose resource has changed its kind, because Crossplane keeps it.
 // Its successor may manage the same data, unless it is a built-in kind that has none.
 func markReplaced(facts *model.ObjectFacts, o *model.Observation) {
-	if facts.Class == protect.Unprotected && protect.IsManaged(o.Object) && !protect.IsObserver(o.Object) {
-		facts.Class = protect.Protected
+	if facts.Class == protection.Unprotected && protection.IsManaged(o.Object) && !protection.IsObserver(o.Object) {
+		facts.Class = protection.Protected
 	}
 	facts.ChangesKind = true
-	facts.Replaced = model.IsCustom(o.Ref) || facts.Class == protect.Protected
+	facts.Replaced = model.IsCustom(o.Ref) || facts.Class == protection.Protected
 }
 
 func (p *planner) objectFor(n *model.Node) model.ObjectFacts {
 	o := model.ObjectFacts{
 		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Effect: model.EffectOf(n.Object)},
-		Class:        guard.ClassOf(&p.Job, p.Observed.Rules, n), External: protect.ExternalOf(n.Object), Prune: xr.PruneEntries(n.Object),
+		Class:        guard.ClassOf(&p.Job, p.Observed.Rules, n), External: protection.ExternalOf(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
-	o.PausedUnprotected = o.Class != protect.Protected && xr.IsPausedByHold(n.Object)
-	if protect.IsManaged(n.Object) {
+	o.PausedUnprotected = o.Class != protection.Protected && xr.IsPausedByHold(n.Object)
+	if protection.IsManaged(n.Object) {
 		o.ExternalName = guard.ExternalNameOf(n.Object)
 	}
 	if isUsage(n.Observation) {
@@ -162,7 +162,7 @@ func (p *planner) addRemaining(in *model.DeletionFacts) {
 	p.addOmissions(in, p.surroundings.Remaining.Nodes)
 	for _, n := range p.surroundings.Remaining.Nodes {
 		if !p.isPausedElsewhere(n) {
-			in.Remaining.Add(p.sharerFor(n, protect.ExternalOf(n.Object)))
+			in.Remaining.Add(p.sharerFor(n, protection.ExternalOf(n.Object)))
 		}
 		// The Ready condition of an XR or claim has an observed generation once it has completed a reconcile.
 		if !n.IsTerminating() && conditionOf(n.Object, commonv1.TypeReady).ObservedGeneration == 0 {
@@ -187,13 +187,13 @@ func (p *planner) addDesired(in *model.DeletionFacts) {
 			p.addUncomposed(in, res.Ref, creation)
 		}
 		n := &model.Node{Observation: &model.Observation{Name: res.Name, Ref: res.Ref, Object: res.Object}}
-		in.Remaining.Add(p.sharerFor(n, protect.ExternalAfter(stored, res.Object)))
+		in.Remaining.Add(p.sharerFor(n, protection.ExternalAfter(stored, res.Object)))
 	}
 }
 
 // sharerFor also keeps the data that a managed resource of a protected kind only observes.
-func (p *planner) sharerFor(n *model.Node, external protect.External) model.Sharer {
-	kept := guard.AddressClassOf(&p.Job, p.Observed.Rules, n) == protect.Protected
+func (p *planner) sharerFor(n *model.Node, external protection.External) model.Sharer {
+	kept := guard.AddressClassOf(&p.Job, p.Observed.Rules, n) == protection.Protected
 	return model.Sharer{External: external, Name: xr.IDOf(n.Object).String(), Kept: kept}
 }
 
@@ -243,7 +243,7 @@ func (p *planner) addOmissions(in *model.DeletionFacts, nodes []*model.Node) {
 // change reads fields that no XR has.
 func (p *planner) addUnknown(in model.DeletionFacts) {
 	mayHaveData := func(o model.ObjectFacts) bool {
-		return o.External.Identity != "" || o.Reason != "" || o.Class == protect.Protected
+		return o.External.Identity != "" || o.Reason != "" || o.Class == protection.Protected
 	}
 	incomplete, unknownXRD := p.pendingDefinition()
 	for i := range in.Candidates {

@@ -10,8 +10,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // The XR that holds an object pauses it, at any depth. The XR that controls the object resumes it, so a
@@ -101,7 +101,7 @@ func resumeDeleted(o *model.Observation) []model.Write {
 		return nil
 	}
 	patch := identity.PausePatch(false)
-	if spec, _ := protect.OrphanSpec(o.Object); len(spec) > 0 && model.EffectOf(o.Object) == xr.EffectDestroys {
+	if spec, _ := protection.OrphanSpec(o.Object); len(spec) > 0 && model.EffectOf(o.Object) == xr.EffectDestroys {
 		patch["spec"] = spec
 	}
 	return []model.Write{{Op: model.Patch, Object: o, Patch: patch}}

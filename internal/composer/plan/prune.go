@@ -18,8 +18,8 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // prepare makes the deletion of an undesired object have the effects that the verdict lists for it and the
@@ -98,8 +98,8 @@ func stopPipeline(o *model.Observation, destroysData bool) (writes []model.Write
 // Orphan, and then DetachSecret, because its Secret may be the only copy of a generated password.
 // Any other object takes one Detach, after which it is absent from the next decision.
 func orphan(o *model.Observation) (model.Write, error) {
-	_, isManaged := protect.OrphanSpec(o.Object)
-	switch orphans := protect.Orphans(o.Object); {
+	_, isManaged := protection.OrphanSpec(o.Object)
+	switch orphans := protection.Orphans(o.Object); {
 	case orphans && xr.Of(o.Object).Paused():
 		return model.Write{Op: model.DetachSecret, Object: o}, nil
 	case !orphans && !isManaged:
@@ -128,7 +128,7 @@ func (p *planner) inWaves(deletions *model.Deletions, free, confirmed []*model.O
 		step := &steps[i]
 		since := step.Object.Object.GetDeletionTimestamp()
 		delayHasPassed := since != nil && p.Now.Sub(since.Time) >= waveDelay
-		step.DelaysNextWave = step.Object.IsMarkedHeld() && protect.IsManaged(step.Object.Object) && !delayHasPassed
+		step.DelaysNextWave = step.Object.IsMarkedHeld() && protection.IsManaged(step.Object.Object) && !delayHasPassed
 		step.InPrune = slices.Contains(confirmed, step.Object)
 		if step.InPrune {
 			step.Wave = waveOf(deletions.Hold, step.Object)
@@ -183,7 +183,7 @@ var credentialKind = regexp.MustCompile(`(Secret|ProviderConfig|^ConfigMap|^Serv
 
 func needsCredentials(obj *unstructured.Unstructured) bool {
 	_, isClaim := model.BoundXR(obj)
-	return isClaim || model.IsComposite(obj) || protect.IsManaged(obj)
+	return isClaim || model.IsComposite(obj) || protection.IsManaged(obj)
 }
 
 // isBeingPruned reports whether another XR deletes a held object that needs credentials.

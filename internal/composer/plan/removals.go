@@ -13,8 +13,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // removals returns the writes to the undesired objects: it marks those that are held, prepares the confirmed
@@ -132,7 +132,7 @@ func needsDependents(job *model.Job, obj *unstructured.Unstructured) bool {
 	case x.HasFinalizer(v1.FinalizerComposite), x.HasFinalizer(v1.FinalizerClaim):
 		return policy == v1.DeletionForeground
 	}
-	return protect.IsManaged(obj)
+	return protection.IsManaged(obj)
 }
 
 func isUsage(o *model.Observation) bool { return protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) }

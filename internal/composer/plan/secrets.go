@@ -15,8 +15,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // ReasonUnpublished is the reason of the warnings about connection details.
@@ -54,7 +54,7 @@ func (p *planner) connectionSecret() *model.Resource {
 
 func (p *planner) warnings() (warnings []pipeline.Result) {
 	for _, o := range p.Delete {
-		if len(o.ConnectionDetails) > 0 && protect.IsManaged(o.Object) {
+		if len(o.ConnectionDetails) > 0 && protection.IsManaged(o.Object) {
 			warnings = append(warnings, p.warnOfNewSecrets(o)...)
 		}
 	}
@@ -80,11 +80,11 @@ func (p *planner) redacted(warnings []pipeline.Result) []pipeline.Result {
 // warnOfNewSecrets reports each new managed resource that takes the object's place with another connection Secret.
 // A provider that imports a login and finds no Secret may reset its password, which no revert restores.
 func (p *planner) warnOfNewSecrets(o *model.Observation) (warnings []pipeline.Result) {
-	old, _ := protect.ConnectionSecret(o.Object)
+	old, _ := protection.ConnectionSecret(o.Object)
 	for _, res := range p.Apply {
 		changesKind := identity.HasName(o, res.Name) && identity.ChangesKind(p.Desired.Draft, o)
-		replaces := changesKind || protect.ExternalOf(res.Object).MayBe(protect.ExternalOf(o.Object))
-		if secret, ok := protect.ConnectionSecret(res.Object); replaces && ok && secret != old && p.Observed.ObservedAt(res.Ref) == nil {
+		replaces := changesKind || protection.ExternalOf(res.Object).MayBe(protection.ExternalOf(o.Object))
+		if secret, ok := protection.ConnectionSecret(res.Object); replaces && ok && secret != old && p.Observed.ObservedAt(res.Ref) == nil {
 			warnings = append(warnings, pipeline.Warningf(ReasonUnpublished, "resource %q replaces %s, but has the connection Secret %q instead of %q: "+
 				"copy the Secret first, or the provider may reset its password", res.Name, o.Ref, secret, old))
 		}

@@ -19,15 +19,15 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 const (
@@ -162,7 +162,7 @@ func explainTerminating(ready commonv1.Condition, v *model.Values) commonv1.Cond
 			continue
 		}
 		names = append(names, fmt.Sprintf("%s (resource %q)", xr.IDOf(r.Object), r.Name))
-		if spec, _ := protect.OrphanSpec(r.Object); remedy == "" && len(spec) > 0 && !protect.Orphans(r.Object) {
+		if spec, _ := protection.OrphanSpec(r.Object); remedy == "" && len(spec) > 0 && !protection.Orphans(r.Object) {
 			remedy = " To save the external resource of a managed resource, note its external name for an import, and orphan it now: `" + rescueCommand(r, spec, v) + "`."
 		}
 	}
@@ -180,7 +180,7 @@ func explainTerminating(ready commonv1.Condition, v *model.Values) commonv1.Cond
 func rescueCommand(r model.Applied, spec map[string]any, v *model.Values) string {
 	body, _ := json.Marshal(map[string]any{"spec": spec}) //nolint:errchkjson // The values are strings.
 	command := fmt.Sprintf("kubectl patch %s --type=merge -p '%s'", model.KubectlTarget(r.Ref), body)
-	secret, _ := protect.ConnectionSecret(r.Object)
+	secret, _ := protection.ConnectionSecret(r.Object)
 	hasDetails := func(o *model.Observation) bool {
 		return o.Object.GetUID() == r.Object.GetUID() && len(o.ConnectionDetails) > 0
 	}

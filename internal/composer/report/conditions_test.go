@@ -16,10 +16,10 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
 func TestReady(t *testing.T) {

@@ -20,10 +20,10 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // Reasons of the events about composed resources and teardowns.
@@ -59,7 +59,7 @@ func (r *Reporter) Changes(ctx context.Context, x *cluster.XR, v *model.Values) 
 		trigger := cmp.Or(queue.Get(o.Object.GetUID()).Trigger, model.XRDeleted)
 		log.FromContext(ctx).Info("Deleted a composed resource", "resource", o.Name, "object", o.Ref.String(), "trigger", trigger.Log)
 		note := fmt.Sprintf("Deleted %s (resource %q), which is no longer desired because of %s", o.Ref, o.Name, trigger.Event)
-		if protect.Orphans(o.Object) {
+		if protection.Orphans(o.Object) {
 			note += ". Its external resource stays"
 		}
 		r.event(x, corev1.EventTypeNormal, ReasonResourceDeleted, note)

@@ -17,8 +17,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/gitops"
-	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
+	"github.com/crosswatch-io/crosswatch/internal/kube/gitops"
+	"github.com/crosswatch-io/crosswatch/internal/kube/jsonhash"
 )
 
 // transformer converts the objects that the API server sends to entries. It modifies its input.

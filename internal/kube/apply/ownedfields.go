@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 
-	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
+	"github.com/crosswatch-io/crosswatch/internal/kube/jsonhash"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 

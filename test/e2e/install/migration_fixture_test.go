@@ -30,8 +30,8 @@ import (
 	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/migration"
+	"github.com/crosswatch-io/crosswatch/internal/kube/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/migration"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 

@@ -21,8 +21,8 @@ import (
 	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/migration"
+	"github.com/crosswatch-io/crosswatch/internal/migration"
+	"github.com/crosswatch-io/crosswatch/internal/migration/handback"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/opstest"
 )

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
+	"github.com/crosswatch-io/crosswatch/internal/migration/handback"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )

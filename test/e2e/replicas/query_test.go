@@ -22,8 +22,8 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	plugin "github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 

@@ -21,8 +21,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
@@ -362,7 +362,7 @@ func (m *model) mismatch(s snapshot) string {
 			"is not in service":                   !isHeld && (synced["status"] != "True" || xr.New(o, true).Paused()),
 			"has not run the current Composition": !m.isCurrent(o),
 			"is protected despite its exemption":  r.Reason == xr.HoldProtected && in.exempt,
-			"has other policies":                  !isHeld && in != nil && in.isManaged() && protect.Orphans(o) != in.isKept(),
+			"has other policies":                  !isHeld && in != nil && in.isManaged() && protection.Orphans(o) != in.isKept(),
 			"is a sharer that is not paused":      isSharer && synced["reason"] != commonv1.ReasonReconcilePaused,
 			"would destroy protected data in use": isSharer && in.isProtected() && r.Effect != xr.EffectOrphans,
 		} {

@@ -1,0 +1,128 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preflight
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+const secretsPolicyFix = "To lift the restriction for all tenants, " +
+	"install a WatchPolicy with \"kinds: [{kind: Secret}]\" and \"requirableFrom: Cluster\", and pass --ignore=" + string(checkSecrets) + "."
+
+var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
+
+// composite is the part of an XR that stays in memory while its resources are listed.
+type composite struct {
+	object, namespace string
+	key               objectKey
+	// claim describes the XR's claim, if it has one, and claimKey identifies it.
+	claim    string
+	claimKey objectKey
+	// confirmed is true if the XR's deletion is confirmed. Crossplane copies that annotation from a claim.
+	confirmed bool
+}
+
+type objectKey struct {
+	schema.GroupKind
+	types.NamespacedName
+}
+
+func newComposite(x xr.XR) *composite {
+	c := &composite{
+		object: describe(x.Unstructured), namespace: x.GetNamespace(), confirmed: protection.IsConfirmed(x),
+		key: objectKey{x.GroupVersionKind().GroupKind(), types.NamespacedName{Namespace: x.GetNamespace(), Name: x.GetName()}},
+	}
+	if kind, name := x.ClaimRef(); name.Name != "" {
+		c.claim = kind.Kind + " " + name.String()
+		c.claimKey = objectKey{kind, name}
+	}
+	return c
+}
+
+// composedObjects maps the composed objects of one kind to their XRs.
+type composedObjects map[types.NamespacedName]*composite
+
+// inspectComposed lists each composed kind once, instead of getting each object.
+func (c *checker) inspectComposed(ctx context.Context) {
+	for gvk, objects := range c.composed {
+		if gvk == secretKind {
+			continue // The check does not read Secrets.
+		}
+		c.list(ctx, gvk, "", func(u *unstructured.Unstructured) {
+			if parent := objects[types.NamespacedName{Namespace: u.GetNamespace(), Name: u.GetName()}]; parent != nil {
+				c.inspectComposedObject(u, parent)
+			}
+		})
+	}
+}
+
+func (c *checker) inspectComposedObject(u *unstructured.Unstructured, parent *composite) {
+	if metav1.GetControllerOf(u) == nil && u.GetAnnotations()[v1.AnnotationCompositionResourceName] != "" {
+		c.add(Blocker, checkComposed, describe(u),
+			"These composed resources have no controller, so their XRs could stop until an administrator approves the adoption.",
+			"Let Crossplane reconcile the XRs, or annotate their XRDs with "+v1.AnnotationApproveRestore+" during the migration.")
+	}
+	if namespace := stringAt(u.Object, "spec", "writeConnectionSecretToRef", "namespace"); namespace != "" && parent.namespace != "" && namespace != parent.namespace {
+		c.add(Blocker, checkSecrets, parent.object,
+			fmt.Sprintf("A composed %s writes its connection Secret outside the XR's namespace, where Crosswatch refuses to read it.", u.GetKind()),
+			"Write the Secret to the XR's namespace. "+secretsPolicyFix)
+	}
+	if u.GroupVersionKind().Group == rbacv1.GroupName {
+		c.inspectComposedRole(u)
+	}
+	// The built-in list needs nothing from the XR.
+	if u.GetDeletionTimestamp() == nil && protection.NewRules(nil).LosesData(nil, u) {
+		c.reportProtectedData(parent, sets.New[*composite]())
+	}
+}
+
+// reportProtectedData reports an XR that has protected data, and the XRs and claims above it. Like
+// inspectProtection, it gives no warning.
+func (c *checker) reportProtectedData(x *composite, seen sets.Set[*composite]) {
+	if x == nil || seen.Has(x) {
+		return
+	}
+	seen.Insert(x)
+	if !x.confirmed {
+		for _, object := range []string{x.object, x.claim} {
+			c.add(Info, checkProtection, object,
+				"These XRs and claims have protected data, so Crosswatch denies their deletion, and that of their namespaces, until it is confirmed. "+
+					"It also denies a controller that deletes them directly, such as a GitOps tool, but not the garbage collector.",
+				"Annotate those that automation must delete with "+v1alpha1.AnnotationAllowDeletion+"=true. For preview environments, "+
+					`apply a ProtectionPolicy with "exempt: [{namespaces: [preview-*]}]" after the migration.`)
+		}
+	}
+	c.reportProtectedData(c.parents[x.key], seen)
+	c.reportProtectedData(c.parents[x.claimKey], seen)
+}
+
+// inspectComposedRole checks wildcard verbs, which Kubernetes lets the operator grant only if it
+// has them. Bindings have no rules.
+func (c *checker) inspectComposedRole(u *unstructured.Unstructured) {
+	var role rbacv1.ClusterRole
+	if !c.decode(u, &role) || c.access.allows("escalate", rbacv1.Resource(strings.ToLower(u.GetKind())+"s"), role.Namespace) {
+		return
+	}
+	for _, r := range resourcesWithVerb(role.Rules, rbacv1.VerbAll) {
+		if missing := c.access.missing([]string{rbacv1.VerbAll}, r, role.Namespace); len(missing) > 0 {
+			c.add(c.access.severity(Blocker), checkRBAC, describe(u),
+				fmt.Sprintf("These composed roles grant every verb on %s, which Crosswatch cannot do without having that permission.", r), grantFix(missing, r))
+		}
+	}
+}

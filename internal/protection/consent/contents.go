@@ -1,0 +1,257 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package consent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+)
+
+// PageSize is the limit of the lists with which a Checker searches for data. Without a limit, the API
+// server rejects a list until it has started the kind's watch cache (KEP-4568).
+const PageSize = 64
+
+const (
+	// maxNamedObjects limits the objects that a denial names.
+	maxNamedObjects = 3
+	// maxDepth limits the search through owner references, which users can make cyclic.
+	maxDepth = 32
+)
+
+// A ReadError reports that a check could not read a kind or an API group.
+type ReadError struct {
+	// Subject names the kind or group. Unlike Err, it reveals nothing about objects.
+	Subject string
+	Err     error
+}
+
+func (e *ReadError) Error() string { return fmt.Sprintf("cannot read %s: %v", e.Subject, e.Err) }
+func (e *ReadError) Unwrap() error { return e.Err }
+
+func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Unstructured) (string, error) {
+	if namespace.GetDeletionTimestamp() != nil {
+		return "", nil
+	}
+	served, err := k.discover(ctx)
+	if err != nil {
+		return "", err
+	}
+	var composites, resources []Kind
+	for _, kind := range served.Kinds {
+		switch {
+		case !kind.namespaced:
+		case kind.composite:
+			composites = append(composites, kind)
+		case k.rules.ProtectsKind(kind.GroupKind):
+			resources = append(resources, kind)
+		}
+	}
+	// The few kinds of XRs and claims decide most denials, which a GitOps tool keeps retrying.
+	var failure error
+	for _, kinds := range [][]Kind{composites, resources} {
+		found, err := k.search(ctx, kinds, namespace.GetName())
+		if found != "" {
+			return fmt.Sprintf("deleting Namespace %q would remove resources that may contain data, including %s. To keep the data, follow the advice "+
+				"that 'kubectl delete --dry-run=server' prints for each of them, and copy the volumes and Secrets out of the namespace. %s",
+				namespace.GetName(), found, protection.HowToConfirm(namespaceKind.Kind)), nil
+		}
+		failure = errors.Join(failure, err)
+	}
+	return "", errors.Join(failure, k.checkFailedGroups(served.Failed))
+}
+
+// checkFailedGroups ignores an aggregated API that no rule names, so that a broken metrics server does
+// not deny the deletion of every namespace.
+func (k *check) checkFailedGroups(failed sets.Set[string]) error {
+	for _, group := range sets.List(failed) {
+		if k.rules.NamesGroup(group) {
+			return &ReadError{Subject: fmt.Sprintf("the kinds of API group %q", group), Err: errors.New("discovery failed")}
+		}
+	}
+	return nil
+}
+
+// mrdDenial checks an MRD that no package owns. The deletion of its CRD bypasses admission, so the MRD
+// stands for the protected composed resources of its kind.
+func (k *check) mrdDenial(ctx context.Context, mrd *unstructured.Unstructured) (string, error) {
+	served, err := k.discover(ctx)
+	if err != nil {
+		return "", err
+	}
+	resource := schema.ParseGroupResource(mrd.GetName())
+	kinds := slices.DeleteFunc(served.Kinds, func(kind Kind) bool {
+		return kind.Resource.GroupResource() != resource || !k.rules.ProtectsKind(kind.GroupKind)
+	})
+	found, err := k.search(ctx, kinds, metav1.NamespaceAll)
+	if found == "" {
+		return "", errors.Join(err, k.checkFailedGroups(served.Failed.Intersection(sets.New(resource.Group))))
+	}
+	// The user may not be allowed to see the objects.
+	return fmt.Sprintf("deleting %s %q would remove composed resources that may contain data. To keep the data, delete it with --cascade=orphan. %s",
+		mrd.GetKind(), mrd.GetName(), protection.HowToConfirm(mrd.GetKind())), nil
+}
+
+// search names the first objects of the kinds that count as data, or returns "". It can return both
+// names and an error.
+func (k *check) search(ctx context.Context, kinds []Kind, namespace string) (string, error) {
+	found := make([][]string, len(kinds))
+	var group errgroup.Group
+	group.SetLimit(concurrentLists)
+	for i, kind := range kinds {
+		group.Go(func() error {
+			var err error
+			if found[i], err = k.searchKind(ctx, kind, namespace); err != nil {
+				return &ReadError{Subject: "kind " + kind.String(), Err: err}
+			}
+			return nil
+		})
+	}
+	err := group.Wait()
+	names := slices.Concat(found...)
+	slices.Sort(names)
+	return strings.Join(names[:min(len(names), maxNamedObjects)], ", "), err
+}
+
+// searchKind keeps only one page of objects and their XRs in memory.
+func (k *check) searchKind(ctx context.Context, kind Kind, namespace string) ([]string, error) {
+	var found []string
+	options := metav1.ListOptions{Limit: PageSize}
+	for {
+		list, err := k.Live.Resource(kind.Resource).Namespace(namespace).List(ctx, options)
+		if err != nil {
+			return found, k.ignoreUnusable(ctx, kind, err)
+		}
+		page := k.newCheck(k.rules)
+		for i := range list.Items {
+			counts, err := page.countsAsData(ctx, kind, &list.Items[i])
+			if err != nil {
+				return found, err
+			}
+			if counts {
+				found = append(found, xr.IDOf(&list.Items[i]).String())
+			}
+			if len(found) == maxNamedObjects {
+				return found, nil
+			}
+		}
+		options.Continue = list.GetContinue()
+		if options.Continue == "" {
+			return found, nil
+		}
+	}
+}
+
+// ignoreUnusable returns the error of a list, unless it shows that the kind has no composed objects.
+func (k *check) ignoreUnusable(ctx context.Context, kind Kind, err error) error {
+	if apierrors.IsForbidden(err) { // The operator cannot compose a kind that it may not list.
+		return k.checkDefinition(ctx, kind)
+	}
+	if apierrors.IsNotFound(err) { // The CRD may have lost only this version.
+		_, crdErr := k.Live.Resource(crdResource).Get(ctx, kind.Resource.GroupResource().String(), metav1.GetOptions{})
+		if apierrors.IsNotFound(crdErr) {
+			return nil
+		}
+	}
+	return err
+}
+
+// checkDefinition returns an error if the XRD of a forbidden kind is being deleted. Its XRs and claims
+// remain, but a foreground deletion removes the operator's role until the RBAC manager restores it.
+func (k *check) checkDefinition(ctx context.Context, kind Kind) error {
+	var xrds v1.CompositeResourceDefinitionList
+	if err := k.Cache.List(ctx, &xrds, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("cannot list XRDs: %w", err)
+	}
+	isKind := func(defined xcrd.Kind) bool {
+		return defined.Resource().GroupResource() == kind.Resource.GroupResource()
+	}
+	for i := range xrds.Items {
+		xrd := &xrds.Items[i]
+		if xrd.DeletionTimestamp != nil && slices.ContainsFunc(xcrd.KindsOf(xrd), isKind) {
+			return fmt.Errorf("the list is forbidden while XRD %q is being deleted", xrd.Name)
+		}
+	}
+	return nil
+}
+
+// countsAsData reports whether a listed object denies the deletion of its namespace or MRD. It does
+// not rely on the status of the object's XR, whose shard may be down.
+func (k *check) countsAsData(ctx context.Context, kind Kind, obj *unstructured.Unstructured) (bool, error) {
+	if data, err := k.unreportedData(ctx, obj, ""); data.Count > 0 || err != nil {
+		return data.Count > 0, err
+	}
+	_, scope, err := k.controllerClient(ctx, obj)
+	if err != nil {
+		return false, err
+	}
+	// Only a cluster-scoped XR can have another tenant than its resource, so most XRs need not be read.
+	if scope == v1.ScopeNamespaced && !k.hasData(nil, obj) {
+		return false, nil
+	}
+	parent, hasXR, err := k.parentOf(ctx, obj)
+	if err != nil || !k.hasData(parent, obj) {
+		return false, err
+	}
+	switch {
+	case !hasXR:
+		return !hasCopiedAnnotation(obj), nil
+	case parent == nil:
+		// The garbage collector deletes the object, unless it has orphaned it since the list.
+		current, err := k.Live.Resource(kind.Resource).Namespace(obj.GetNamespace()).Get(ctx, obj.GetName(), metav1.GetOptions{})
+		if err != nil {
+			return false, client.IgnoreNotFound(err)
+		}
+		return !isOwnedBy(current, metav1.GetControllerOfNoCopy(obj).UID), nil
+	}
+	released, err := k.isReleased(ctx, parent)
+	return !released, err
+}
+
+// hasData is also true for a managed resource that orphans, because its logins would be deleted.
+func (k *check) hasData(parent, obj *unstructured.Unstructured) bool {
+	if protection.IsConfirmed(obj) {
+		return false
+	}
+	if protection.DeniedData(obj, "").Count > 0 {
+		return true
+	}
+	isComposed := parent != nil || xr.New(obj, false).IsComposed()
+	return isComposed && obj.GetDeletionTimestamp() == nil && k.rules.LosesData(parent, obj)
+}
+
+// isReleased reports whether an XR's resources are being deleted anyway, or the topmost XR in their
+// namespace has a confirmation.
+func (k *check) isReleased(ctx context.Context, x *unstructured.Unstructured) (bool, error) {
+	confirmed := false
+	for range maxDepth {
+		if protection.IsCascading(x) {
+			return true, nil
+		}
+		if x.GetNamespace() != "" {
+			confirmed = protection.IsConfirmed(x)
+		}
+		parent, _, err := k.parentOf(ctx, x)
+		if parent == nil {
+			return confirmed, err
+		}
+		x = parent
+	}
+	return false, nil
+}

@@ -1,0 +1,220 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package consent
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/metadata"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/managedkind"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+)
+
+// namedKinds limits the kinds that a denial names.
+const namedKinds = 3
+
+var (
+	crdResource      = extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
+	mrdResource      = extv1alpha1.GroupVersion.WithResource("managedresourcedefinitions")
+	revisionResource = pkgv1.GroupVersion.WithResource("providerrevisions")
+
+	mrdKind = schema.GroupKind{Group: mrdResource.Group, Kind: extv1alpha1.ManagedResourceDefinitionKind}
+
+	// providerKinds own the CRDs of managed resources.
+	providerKinds = sets.New(
+		schema.GroupKind{Group: pkgv1.GroupVersion.Group, Kind: pkgv1.KindProvider},
+		schema.GroupKind{Group: pkgv1.GroupVersion.Group, Kind: pkgv1.KindProviderRevision},
+		mrdKind,
+	)
+)
+
+// IsUnpackagedMRD is a CEL expression that is true for the deletion of an MRD that no package owns.
+var IsUnpackagedMRD = fmt.Sprintf(
+	`(request.kind.group == %q && request.kind.kind == %q && !oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.apiVersion.startsWith(%q)))`,
+	mrdKind.Group, mrdKind.Kind, pkgv1.GroupVersion.Group+"/")
+
+func isUnpackagedMRD(obj client.Object) bool {
+	isPackage := func(o metav1.OwnerReference) bool {
+		return strings.HasPrefix(o.APIVersion, pkgv1.GroupVersion.Group+"/")
+	}
+	return obj.GetObjectKind().GroupVersionKind().GroupKind() == mrdKind && !slices.ContainsFunc(obj.GetOwnerReferences(), isPackage)
+}
+
+// Providers checks the deletions of Providers, ProviderRevisions and their ManagedResourceDefinitions
+// (MRDs). It is safe for concurrent use. All fields are required.
+type Providers struct {
+	// Cache holds MRDs. It only supplies the version to list, which saves reading each schema.
+	Cache client.Reader
+	// Live reads from the API server.
+	Live client.Reader
+	// Metadata must have no client-side rate limit, because a provider can have a thousand kinds.
+	Metadata metadata.Interface
+}
+
+// Denial returns why the deletion of obj is denied, or "" if it is allowed or obj has another kind.
+// obj must have its kind set. A request that fails is a denial too, because it can fail forever: the
+// operator may lack access to a kind, and a conversion webhook is down while its provider is.
+func (p *Providers) Denial(ctx context.Context, obj client.Object, policy metav1.DeletionPropagation) string {
+	kind := obj.GetObjectKind().GroupVersionKind().GroupKind()
+	if !providerKinds.Has(kind) || isUnpackagedMRD(obj) || policy == metav1.DeletePropagationOrphan || protection.IsConfirmed(obj) {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	defer cancel()
+	found, err := p.managedResources(ctx, kind.Kind, obj)
+	var cause string
+	switch {
+	case len(found) > namedKinds:
+		cause = fmt.Sprintf("has managed resources of %d kinds, including %s", len(found), strings.Join(found[:namedKinds], ", "))
+	case len(found) > 0:
+		cause = "has managed resources: " + strings.Join(found, ", ")
+	case err != nil:
+		cause = "may have managed resources: " + err.Error()
+	default:
+		return ""
+	}
+	return fmt.Sprintf("%s %q %s. Deleting it can delete them with their CRDs, and they may contain data. To keep them, delete it with --cascade=orphan: "+
+		"see docs/packages/packages.md#rename-or-reinstall-a-provider. %s", kind.Kind, obj.GetName(), cause, protection.HowToConfirm(kind.Kind))
+}
+
+// managedResources returns a count and a CRD name for each of the target's kinds that has objects,
+// sorted by name. It also returns the first error, and the result is then incomplete.
+func (p *Providers) managedResources(ctx context.Context, kind string, target metav1.Object) ([]string, error) {
+	crds, err := p.crdsOf(ctx, kind, target)
+	if err != nil {
+		return nil, err
+	}
+	slices.Sort(crds)
+	found := make([]string, len(crds))
+	errs := make([]error, len(crds))
+	var group errgroup.Group
+	group.SetLimit(concurrentLists)
+	for i, name := range crds {
+		group.Go(func() error {
+			var n int64
+			n, errs[i] = p.count(ctx, name)
+			if n > 0 {
+				found[i] = fmt.Sprintf("%d %s", n, name)
+			}
+			return nil
+		})
+	}
+	_ = group.Wait() // errs has the errors, in a stable order
+	found = slices.DeleteFunc(found, func(s string) bool { return s == "" })
+	for _, err := range errs {
+		if err != nil {
+			return found, err
+		}
+	}
+	return found, nil
+}
+
+// count returns the number of managed resources of a CRD.
+func (p *Providers) count(ctx context.Context, name string) (int64, error) {
+	key := client.ObjectKey{Name: name}
+	mrd := &extv1alpha1.ManagedResourceDefinition{}
+	if p.Cache.Get(ctx, key, mrd, client.UnsafeDisableDeepCopy) == nil {
+		// The MRD can have a version that its CRD does not serve yet.
+		if n, err := managedkind.Count(ctx, p.Metadata, managedkind.OfMRD(mrd)); !apierrors.IsNotFound(err) {
+			return n, err
+		}
+	}
+	crd := &extv1.CustomResourceDefinition{}
+	if err := p.Live.Get(ctx, key, crd); client.IgnoreNotFound(err) != nil {
+		return 0, fmt.Errorf("cannot get CRD %q: %w", name, err)
+	}
+	if !apihelpers.IsCRDConditionTrue(crd, extv1.Established) || !managedkind.IsManaged(crd.Spec.Names.Kind) {
+		return 0, nil
+	}
+	return managedkind.Count(ctx, p.Metadata, managedkind.OfCRD(crd))
+}
+
+// crdsOf returns the names of the CRDs that depend on the target.
+func (p *Providers) crdsOf(ctx context.Context, kind string, target metav1.Object) ([]string, error) {
+	if kind == extv1alpha1.ManagedResourceDefinitionKind {
+		crd, err := p.Metadata.Resource(crdResource).Get(ctx, target.GetName(), metav1.GetOptions{})
+		switch {
+		case apierrors.IsNotFound(err):
+			return nil, nil
+		case err != nil:
+			return nil, fmt.Errorf("cannot get its CRD: %w", err)
+		case !isOwnedBy(crd, target.GetUID()):
+			return nil, nil
+		}
+		return []string{crd.Name}, nil
+	}
+	// A revision is created before its MRDs, and an MRD before its CRD, so this order misses no owner.
+	var lists [3]*metav1.PartialObjectMetadataList
+	for i, resource := range []schema.GroupVersionResource{crdResource, mrdResource, revisionResource} {
+		var err error
+		if lists[i], err = p.Metadata.Resource(resource).List(ctx, metav1.ListOptions{}); err != nil {
+			return nil, fmt.Errorf("cannot list %s: %w", resource.GroupResource(), err)
+		}
+	}
+	return dependentCRDs(target.GetUID(), lists[0].Items, lists[1].Items, lists[2].Items), nil
+}
+
+// dependentCRDs returns the names of the CRDs that depend on a Provider or a revision.
+func dependentCRDs(target types.UID, crds, mrds, revisions []metav1.PartialObjectMetadata) []string {
+	deleted := sets.New(target)
+	for i := range revisions {
+		if isOwnedBy(&revisions[i], target) {
+			deleted.Insert(revisions[i].UID)
+		}
+	}
+	mrdsByName := make(map[string]*metav1.PartialObjectMetadata, len(mrds))
+	for i := range mrds {
+		mrdsByName[mrds[i].Name] = &mrds[i]
+	}
+	var names []string
+	for i := range crds {
+		// A CRD stays for as long as the MRD that owns it.
+		definition := &crds[i]
+		if mrd := mrdsByName[definition.Name]; mrd != nil && isOwnedBy(definition, mrd.UID) {
+			definition = mrd
+		}
+		if dependsOn(definition, deleted) {
+			names = append(names, definition.Name)
+		}
+	}
+	return names
+}
+
+// dependsOn reports whether a deleted object controls the definition, or owns it while no other
+// Provider or controller does. An inactive revision does not count as the remaining owner, because
+// one command can delete several revisions.
+func dependsOn(definition metav1.Object, deleted sets.Set[types.UID]) bool {
+	var owned, kept bool
+	for _, owner := range definition.GetOwnerReferences() {
+		switch isController := ptr.Deref(owner.Controller, false); {
+		case !deleted.Has(owner.UID):
+			kept = kept || isController || owner.Kind == pkgv1.KindProvider
+		case isController:
+			return true
+		default:
+			owned = true
+		}
+	}
+	return owned && !kept
+}
+
+func isOwnedBy(obj metav1.Object, owner types.UID) bool {
+	return slices.ContainsFunc(obj.GetOwnerReferences(), func(ref metav1.OwnerReference) bool { return ref.UID == owner })
+}
