@@ -86,5 +86,8 @@ func (c *Client) Request(object *unstructured.Unstructured, resource schema.Grou
 // Existing adds what this process has applied to the evidence of an object's owner.
 func (c *Client) Existing(state *model.State, ref dependency.Reference, resource schema.GroupVersionResource, object *unstructured.Unstructured) guard.Existing {
 	applied := !state.Controls(object) && c.Applier.HasApplied(c.Request(object, resource))
+	if c.XR.settings.Mode == model.Crossplane {
+		applied = true // Crossplane needs no evidence for an object without a controller.
+	}
 	return guard.Existing{State: state, Ref: ref, Object: object, Applied: applied}
 }
