@@ -44,8 +44,8 @@ type engine struct {
 	core appsv1.Deployment
 }
 
-// add ignores a Deployment that is not the engine's. It recognizes Crossplane by its command line,
-// because distributions change names, labels and images.
+// add records the Deployment if it belongs to the engine. It recognizes Crossplane by its command
+// line, because distributions change names, labels and images.
 func (e *engine) add(d *appsv1.Deployment) {
 	args := strings.Join(argsOf(d), " ")
 	core := strings.Contains(args, "core start")
@@ -69,7 +69,7 @@ func argsOf(d *appsv1.Deployment) (args []string) {
 	return args
 }
 
-// flag returns the last value of a boolean flag of the main Deployment.
+// flag returns the last value of a boolean flag of the main Deployment, or value if it is not set.
 func (e *engine) flag(name string, value bool) bool {
 	for _, arg := range argsOf(&e.core) {
 		if key, given, _ := strings.Cut(arg, "="); strings.TrimLeft(key, "-") == name {
@@ -85,16 +85,17 @@ func (e *engine) enabled() bool { return ptr.Deref(e.core.Spec.Replicas, 0) > 0 
 func (e *engine) gitOpsTool() string {
 	d := &e.core
 	switch {
-	case d.Labels["helm.toolkit.fluxcd.io/name"]+d.Labels["kustomize.toolkit.fluxcd.io/name"] != "":
+	case d.Labels["helm.toolkit.fluxcd.io/name"] != "", d.Labels["kustomize.toolkit.fluxcd.io/name"] != "":
 		return flux
-	case d.Annotations["argocd.argoproj.io/tracking-id"]+d.Labels["argocd.argoproj.io/instance"] != "",
+	case d.Annotations["argocd.argoproj.io/tracking-id"] != "", d.Labels["argocd.argoproj.io/instance"] != "",
 		slices.ContainsFunc(d.ManagedFields, func(f metav1.ManagedFieldsEntry) bool { return f.Manager == "argocd-controller" }):
 		return argoCD
 	}
 	return ""
 }
 
-// findEngine searches all namespaces until the migration's namespace is known.
+// findEngine returns the named engine's Deployments. It searches all namespaces until the
+// migration's namespace is known.
 func (m *migration) findEngine(ctx context.Context, name string) (engine, error) {
 	e := engine{name: name}
 	list := &appsv1.DeploymentList{}

@@ -53,13 +53,13 @@ type release struct {
 	status string
 }
 
-// recordsOf selects the Secrets of a release, whether or not it is archived.
-func recordsOf(name string) selection {
+// releaseSecrets selects the Secrets of a release, whether or not it is archived.
+func releaseSecrets(name string) selection {
 	return selection{apiVersion: "v1", kinds: "Secret", labels: fmt.Sprintf("owner in (%s,%s),name=%s", ownerHelm, ownerArchive, name)}
 }
 
 func (m *migration) settingOwner(name, owner string) func(context.Context) error {
-	return m.patching(recordsOf(name), fmt.Sprintf(`{"metadata":{"labels":{"owner":%q}}}`, owner))
+	return m.patching(releaseSecrets(name), fmt.Sprintf(`{"metadata":{"labels":{"owner":%q}}}`, owner))
 }
 
 // latest returns the newest of the selected revisions, or the zero value.
@@ -86,7 +86,7 @@ func decompress(compressed io.Reader, into any) error {
 	return json.NewDecoder(r).Decode(into)
 }
 
-// A target is the release that a migration ends on. Its Version is zero unless Helm already stores it.
+// A target is the new engine's release. Its Version is zero unless Helm already stores it.
 type target struct {
 	release
 	engine
@@ -127,8 +127,8 @@ func (m *migration) values(carried fields, defaults string) (fields, error) {
 	return values, nil
 }
 
-// merge removes a value that the patch sets to null. It keeps any other null, with which Helm
-// removes a default of the chart.
+// merge applies the patch to values. A null removes an existing value. Any other null is kept,
+// because Helm then removes the default of the chart.
 func merge(values, patch fields) {
 	for key, value := range patch {
 		have, _ := values[key].(fields)
@@ -165,7 +165,7 @@ func (m *migration) setTarget(ctx context.Context, r release) error {
 	}
 	m.target = target{release: r, engine: engine{name: m.to.name}, helm4: helm.Major() >= 4}
 	if r.Version == 0 {
-		// The release of the old engine is archived or deleted by name.
+		// The names must differ, because the old engine's release is archived or deleted by name.
 		if r.Name == m.sourceRelease() {
 			m.target.Name += "-engine"
 		}
@@ -180,6 +180,8 @@ func (m *migration) setTarget(ctx context.Context, r release) error {
 	return m.checkTarget(ctx)
 }
 
+// checkTarget refuses a release that would change existing packages or other Crossplane objects. It
+// sets target.installed, and accepts a release that an earlier run has installed.
 func (m *migration) checkTarget(ctx context.Context) error {
 	// The user may have repaired the new release since an earlier run installed it.
 	live, err := m.latest(ctx, selection{apiVersion: "v1", kinds: "Secret", labels: "owner=" + ownerHelm + ",name=" + m.target.Name})
@@ -273,7 +275,7 @@ func (m *migration) start(ctx context.Context) error {
 		return err
 	}
 	// Helm refuses to install over the records of an interrupted attempt.
-	if err := m.deleting(recordsOf(t.Name))(ctx); err != nil {
+	if err := m.deleting(releaseSecrets(t.Name))(ctx); err != nil {
 		return err
 	}
 	_, err := m.withChart(ctx, "install", append(flags, "--take-ownership")...)

@@ -32,7 +32,8 @@ const (
 	settlingTime = 3 * time.Minute
 )
 
-// A record holds the facts that a migration destroys, and that a later run needs.
+// A record holds the state from before a migration, which a resumed run can no longer read from the
+// cluster.
 type record struct {
 	Namespace string `json:"namespace"`
 	// To is the name of the new engine.
@@ -88,7 +89,8 @@ func (m *migration) recordStep() Step {
 		if m.record.Inventory, err = m.takeInventory(ctx); err != nil {
 			return err
 		}
-		// No comparison has yet reported what an unfinished migration changed.
+		// Keep the entries of an unfinished migration, so that the comparison also reports its
+		// changes.
 		maps.Copy(m.record.Inventory, earlier)
 		return m.saveRecord(ctx, m.record)
 	})

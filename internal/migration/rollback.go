@@ -96,20 +96,17 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 		return Plan{}, err
 	}
 	if m.complete() {
-		return r.afterSwap(ctx, left)
+		return r.planCleanup(ctx, left)
 	}
 	m.cleanupPending = len(left)+len(m.from.deployments) > 0
-	return r.plan(ctx)
-}
 
-func (r *rollback) plan(ctx context.Context) (Plan, error) {
 	tool := r.from.gitOpsTool()
 	if tool == "" || r.Chart != "" {
 		if err := r.targetCrossplane(ctx); err != nil {
 			return Plan{}, err
 		}
 	}
-	// A resumed rollback meets its blockers in the step that can start the operator again.
+	// A resumed rollback leaves this check to inspectOrRestart, which can start the operator again.
 	if !r.resumed && !r.switched() {
 		if err := r.inspect(ctx, r.operatorRuns()); err != nil {
 			return Plan{}, err
@@ -145,7 +142,7 @@ func (r *rollback) steps() []Step {
 	}
 	return append(steps, start,
 		step("Wait until Crossplane has reconciled every XR", r.awaitAvailable, r.awaitResponsive),
-		step("Delete Crosswatch's Helm release and remaining roles", r.deleting(unlabeledRoles, recordsOf(r.sourceRelease()))),
+		step("Delete Crosswatch's Helm release and remaining roles", r.deleting(unlabeledRoles, releaseSecrets(r.sourceRelease()))),
 		step("Compare the objects with the record", func(ctx context.Context) error {
 			return errors.Join(r.compare(ctx), r.printLeftovers(ctx))
 		}))
@@ -169,7 +166,7 @@ func (r *rollback) preparations() (steps []Step) {
 	}
 	if r.operatorRuns() {
 		steps = append(steps, step("Pin the XRs and detach the resources that need it", func(ctx context.Context) error {
-			return handback.Prepare(ctx, r.clients, r.features(), r.Out)
+			return handback.Prepare(ctx, r.clients, r.handbackOptions(), r.Out)
 		}))
 	}
 	return steps
@@ -188,14 +185,15 @@ func (r *rollback) removeRuntimeObjects(ctx context.Context) error {
 			`{"metadata":{"labels":{"rbac.crossplane.io/aggregate-to-crossplane":"true"}}}`)(ctx))
 }
 
-// afterSwap plans what is left if another tool replaced the operator with Crossplane. The operator's
-// status shows that, so it is deleted last. left has the remaining kinds of its policy and status.
-func (r *rollback) afterSwap(ctx context.Context, left sets.Set[string]) (Plan, error) {
+// planCleanup plans the remaining steps after another tool has replaced the operator with
+// Crossplane. left has the kinds of inUsePolicy and operatorStatus that still exist. The status is
+// deleted last, because it tells a later run that the cleanup is unfinished.
+func (r *rollback) planCleanup(ctx context.Context, left sets.Set[string]) (Plan, error) {
 	if len(left) == 0 {
 		return Plan{Result: "Crossplane is already in control."}, nil
 	}
 	r.target.engine = r.to
-	cleanup := func(ctx context.Context) error { return handback.Cleanup(ctx, r.clients, r.features()) }
+	cleanup := func(ctx context.Context) error { return handback.Cleanup(ctx, r.clients, r.handbackOptions()) }
 	if left.Has("ValidatingAdmissionPolicyBinding") { // Crossplane has not started.
 		if err := r.inspectStopped(ctx); err != nil {
 			return Plan{}, r.withRestartHint(ctx, err)
@@ -227,7 +225,8 @@ func (r *rollback) admitCrossplane(ctx context.Context) error {
 	return retryPods(ctx)
 }
 
-// byCommit needs two commits, because the XRs are handed back while neither engine runs.
+// byCommit plans a rollback under a GitOps tool. That takes two commits, because the XRs are handed
+// back while neither engine runs.
 func (r *rollback) byCommit(tool string) Plan {
 	if r.from.enabled() {
 		return Plan{ByCommit: true, Steps: r.preparations(), Result: tool + " manages Crosswatch. Commit these values, wait for the sync, and run this command again:\n\n" +
@@ -252,7 +251,7 @@ func (r *rollback) targetCrossplane(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	source, err := r.latest(ctx, recordsOf(r.sourceRelease()))
+	source, err := r.latest(ctx, releaseSecrets(r.sourceRelease()))
 	if err != nil {
 		return err
 	}
@@ -282,7 +281,7 @@ func (r *rollback) storedRelease(ctx context.Context) (release, error) {
 		name = r.record.TargetRelease
 	}
 	if name != "" {
-		return r.latest(ctx, recordsOf(name))
+		return r.latest(ctx, releaseSecrets(name))
 	}
 	return r.latest(ctx, selection{apiVersion: "v1", kinds: "Secret", labels: "owner=" + ownerArchive})
 }
@@ -296,7 +295,7 @@ func (r *rollback) checkRestorable(stored, source release) error {
 	case source.Version == 0:
 		return nil
 	}
-	// A takeover sets the omitted values itself.
+	// Ignore the values that a takeover changes itself.
 	keys := sets.KeySet(source.Values).Union(sets.KeySet(stored.Values)).Delete("image", "args", "queryAPI", "rbacManager")
 	changed := slices.DeleteFunc(sets.List(keys), func(key string) bool { return equality.Semantic.DeepEqual(source.Values[key], stored.Values[key]) })
 	for _, key := range changed {
@@ -312,8 +311,9 @@ func (r *rollback) checkRestorable(stored, source release) error {
 	return nil
 }
 
-// newRelease takes the arguments from the stored release, which may be the zero value, because Crossplane
-// exits on Crosswatch's flags. It creates no activation policy, because an activation cannot be undone.
+// newRelease returns a release of Crossplane with the carried values. It takes the arguments from
+// stored, which may be the zero value, because Crossplane exits on Crosswatch's flags. The release
+// creates no activation policy, because an activation cannot be undone.
 func (r *rollback) newRelease(stored release, carried fields) (release, error) {
 	args := texts(stored.Values, "args")
 	rbacArgs := texts(stored.Values, "rbacManager.args")
@@ -345,7 +345,7 @@ func (r *rollback) checkVersion() error {
 	return errors.New("neither the image tag nor the chart gives Crossplane's version: pass a chart of 2.3 or later with --chart")
 }
 
-func (r *rollback) features() handback.Options {
+func (r *rollback) handbackOptions() handback.Options {
 	return handback.Options{
 		Ignore:            r.Ignore,
 		FunctionsByDigest: r.target.flag("enable-pipeline-oci-references", false),
@@ -366,7 +366,7 @@ func (r *rollback) show(plan handback.Plan) {
 }
 
 func (r *rollback) inspect(ctx context.Context, operatorRuns bool) error {
-	plan, err := handback.Inspect(ctx, r.clients, r.features())
+	plan, err := handback.Inspect(ctx, r.clients, r.handbackOptions())
 	r.show(plan)
 	if err == nil && len(plan.Blockers()) > 0 {
 		return handback.ErrBlocked
@@ -390,7 +390,7 @@ func (r *rollback) withRestartHint(ctx context.Context, refusal error) error {
 		return refusal
 	}
 	how := "apply its manifests again"
-	source, err := r.latest(ctx, recordsOf(r.sourceRelease()))
+	source, err := r.latest(ctx, releaseSecrets(r.sourceRelease()))
 	if r.switched() {
 		how = "undo the change that replaced it with Crossplane"
 	} else if source.Version > 0 && r.from.gitOpsTool() == "" {
@@ -405,7 +405,8 @@ func (r *rollback) operatorRuns() bool {
 	return r.from.enabled() && r.from.core.Status.AvailableReplicas > 0
 }
 
-// inspectOrRestart abandons the rollback on a blocker, which usually takes the operator to resolve.
+// inspectOrRestart checks the XRs after the operator has stopped. If it finds a blocker, it
+// abandons the rollback and starts the operator again, which most fixes need.
 func (r *rollback) inspectOrRestart(ctx context.Context) error {
 	err := r.inspectStopped(ctx)
 	if !errors.Is(err, handback.ErrBlocked) || r.from.core.Name == "" {
@@ -419,7 +420,7 @@ func (r *rollback) inspectOrRestart(ctx context.Context) error {
 }
 
 func (r *rollback) handBack(ctx context.Context) error {
-	plan, err := handback.Inspect(ctx, r.clients, r.features())
+	plan, err := handback.Inspect(ctx, r.clients, r.handbackOptions())
 	if err != nil {
 		return err
 	}
@@ -430,7 +431,7 @@ func (r *rollback) handBack(ctx context.Context) error {
 	if err := plan.Apply(ctx); err != nil {
 		return r.withRestartHint(ctx, err)
 	}
-	return handback.Cleanup(ctx, r.clients, r.features())
+	return handback.Cleanup(ctx, r.clients, r.handbackOptions())
 }
 
 // deleteRevisionServices deletes the Service of each FunctionRevision, unless Crossplane calls it.

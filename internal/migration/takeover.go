@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// takeoverValues keep users' access as it is, and serve the plugin.
+// takeoverValues enable the query API for the plugin, and leave users' permissions unchanged.
 const takeoverValues = "{queryAPI: {enabled: true}, rbacManager: {aggregateToDefaultRoles: false}}"
 
 // Takeover checks the cluster, and plans the replacement of Crossplane. It changes nothing.
@@ -75,7 +75,7 @@ func (m *migration) takeoverSteps() (steps []Step) {
 }
 
 func (m *migration) targetCrosswatch(ctx context.Context) error {
-	source, err := m.latest(ctx, recordsOf(m.sourceRelease()))
+	source, err := m.latest(ctx, releaseSecrets(m.sourceRelease()))
 	switch {
 	case err != nil:
 		return err

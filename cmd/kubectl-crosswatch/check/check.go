@@ -31,8 +31,8 @@ type command struct {
 // NewCommand returns the check command.
 func NewCommand(o *cli.Options) *cobra.Command { return ForTakeover(o, nil) }
 
-// ForTakeover is like NewCommand, but only counts the notes, and omits the settings that the
-// operator's future pod already has.
+// ForTakeover is like NewCommand, but prints the number of notes instead of their text. It does not
+// report the settings that successor, the operator's future pod, already has.
 func ForTakeover(o *cli.Options, successor *corev1.PodSpec) *cobra.Command {
 	c := &command{Options: o, preflight: preflight.Options{Successor: successor}}
 	cmd := &cobra.Command{

@@ -88,7 +88,8 @@ func (c *command) complete(plan planner, cmd *cobra.Command) *cobra.Command {
 	cmd.ValidArgsFunction = cobra.NoFileCompletions
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return c.run(cmd.Context(), plan) }
 	flags := cmd.Flags()
-	// Helm must reach the same cluster as the same user, so only the flags that it shares are offered.
+	// Helm must reach the same cluster as the same user, so the command offers only the connection
+	// flags that it can pass to Helm.
 	flags.StringVar(c.Config.KubeConfig, "kubeconfig", "", "Path of the kubeconfig file.")
 	flags.StringVarP(c.Config.Context, "context", "c", "", "Name of the kubeconfig context.")
 	flags.StringVar(c.Config.Impersonate, "as", "", "User to impersonate.")
@@ -122,7 +123,7 @@ func (c *command) run(ctx context.Context, makePlan planner) error {
 	}
 	if len(plan.Steps) > 0 {
 		fmt.Fprintf(c.Out, "\nReady to migrate %s:\n", cfg.Host)
-		// Without a question to answer, the progress shows the steps.
+		// With --yes, the list would only repeat the progress output.
 		if c.dryRun || !c.yes {
 			for i, step := range plan.Steps {
 				fmt.Fprintf(c.Out, "%3d. %s\n", i+1, step.Description)
@@ -224,7 +225,8 @@ func sharedArgs(cmd *cobra.Command, args []string) (shared []string) {
 	return shared
 }
 
-// runCommand drops the command's exit code, which has another meaning for a migration.
+// runCommand runs a subcommand. The error omits its exit code, because migrate gives the same codes
+// other meanings.
 func runCommand(ctx context.Context, cmd *cobra.Command, args ...string) error {
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true

@@ -43,7 +43,7 @@ func (in *inspection) checkArgoOptions(c composite) {
 func (o object) keepArgoOptions(ctx context.Context) error {
 	applied := stubOf(xr.IDOf(o.Unstructured))
 	applied.SetAnnotations(map[string]string{gitops.ArgoSyncOptions: gitops.ArgoKeep, gitops.ArgoCompareOptions: o.GetAnnotations()[gitops.ArgoCompareOptions]})
-	// An apply with fieldManager itself would remove a pin.
+	// Applying as fieldManager would remove the revision pin, which that manager owns.
 	if _, err := o.client.Apply(ctx, o.GetName(), applied, metav1.ApplyOptions{FieldManager: fieldManager + "-argocd"}); err != nil {
 		return fmt.Errorf("cannot keep the Argo CD options of %s: %w", o, err)
 	}

@@ -74,7 +74,7 @@ func (in *inspection) sweeps() (all []sweep) {
 	for i := range in.xrds {
 		all = append(all, sweep{definitions, named(in.xrds[i].Name), removeProgress, status})
 		for _, k := range xcrd.KindsOf(&in.xrds[i]) {
-			all = append(all, sweep{resource: k.Resource(), edit: removeSafeguards, subresources: status})
+			all = append(all, sweep{resource: k.Resource(), edit: removeOperatorStatus, subresources: status})
 		}
 	}
 	for _, p := range in.policies {
@@ -103,7 +103,7 @@ func removeProgress(u *unstructured.Unstructured) {
 	xr.New(u, false).RemoveConditions(commonv1.TypeReconciling, commonv1.TypeStalled)
 }
 
-func removeSafeguards(u *unstructured.Unstructured) {
+func removeOperatorStatus(u *unstructured.Unstructured) {
 	removeProgress(u)
 	xr.New(u, false).RemoveConditions(commonv1.TypeHealthy, commonv1.TypeDeletionsHeld,
 		commonv1.TypeClaimMissing)

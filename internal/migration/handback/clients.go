@@ -88,8 +88,9 @@ func (o object) condition(conditionType string) commonv1.Condition {
 	return status.GetCondition(conditionType)
 }
 
-// isOutdated reports whether the spec has changed since a reconcile that recorded its generation. A pin
-// does not count, because it changes no resource and may follow the operator's stop.
+// isOutdated reports whether the spec has changed since the Synced condition's observedGeneration.
+// It ignores the rollback's own revision pin, which changes no resource and may be written after
+// the operator has stopped.
 func (o object) isOutdated() bool {
 	observed := o.condition(commonv1.TypeSynced).ObservedGeneration
 	if observed > 0 && o.wasPinnedLast() {

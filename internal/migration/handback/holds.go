@@ -31,7 +31,8 @@ const (
 	maxNamed = 10
 )
 
-// checkDeletions refuses the deletions that no preparation covers, because they await no prune.
+// checkDeletions reports the deletions that wait for a grace period or for a cause to be fixed. The
+// rollback cannot prepare those: it detaches only resources that wait for a prune.
 func (in *inspection) checkDeletions(c composite) {
 	names := map[xr.DeletionState][]string{}
 	var due time.Time
@@ -57,7 +58,8 @@ func (in *inspection) checkDeletions(c composite) {
 }
 
 func (in *inspection) checkHolds(ctx context.Context, c composite) {
-	// A sharer below a nested XR comes before that XR, whose detachment would resume it.
+	// Go backward, so that a paused resource below a nested XR is handled before that XR. Detaching
+	// the XR first would resume the resource.
 	for _, r := range slices.Backward(cmp.Or(c.xr().OwnHold(), &xr.Hold{}).Resources) {
 		switch o, err := in.get(ctx, r.ObjectID); {
 		case err != nil:
@@ -72,6 +74,7 @@ func (in *inspection) checkHolds(ctx context.Context, c composite) {
 func (in *inspection) checkPause(c composite, r xr.HeldResource, o object) {
 	switch {
 	case !xr.IsPausedByHold(o.Unstructured):
+		return
 	case r.SharedWith == "", o.GetDeletionTimestamp() != nil:
 		in.reportPrune(o)
 	default:
@@ -82,7 +85,8 @@ func (in *inspection) checkPause(c composite, r xr.HeldResource, o object) {
 	}
 }
 
-// keepSharerPaused turns the operator's pause into a user's, which no engine ends.
+// keepSharerPaused sets a resource that a hold has paused to orphan. It also removes the annotation
+// that attributes the pause to the hold, so that neither engine resumes the resource.
 func keepSharerPaused(u *unstructured.Unstructured) {
 	if xr.IsPausedByHold(u) {
 		orphan(u)
@@ -123,7 +127,8 @@ func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) 
 			if err := in.protectAll(ctx, c); err != nil {
 				return err
 			}
-			// The detachment ends the finding, so it comes last.
+			// Detach last, because a later run skips a detached resource and would not retry the
+			// rest.
 			if err := in.orphanBelow(ctx, c, o); err != nil {
 				return err
 			}
@@ -161,7 +166,8 @@ func (in *inspection) orphanBelow(ctx context.Context, c composite, top object) 
 	return nil
 }
 
-// orphanComposed first pauses an XR whose pipeline would restore the policies.
+// orphanComposed sets a composed resource to orphan. It first pauses the parent XR if that XR's
+// pipeline would restore the policies.
 func orphanComposed(ctx context.Context, parent, o object) error {
 	isPipeline := func(manager string) bool { return strings.HasPrefix(manager, v1.ComposedFieldManagerPrefix) }
 	if protection.IsManaged(o.Unstructured) && !protection.Orphans(o.Unstructured) && slices.ContainsFunc(o.policyManagers(), isPipeline) {
@@ -213,9 +219,10 @@ func (c composite) refersTo(o object) func(xr.Ref) bool {
 	}
 }
 
-// detach removes all owners, because the garbage collector would delete the object after the last of
-// them. The mark lets the operator adopt it again without an approval. Some tenants can write an XR's
-// status, so only the controller reference proves that the object is the XR's.
+// detach separates a resource from the XR. It removes all owners, because the garbage collector
+// would delete the object after the last of them. AnnotationDetached lets the operator adopt it
+// again without an approval. Some tenants can write an XR's status, so only the controller
+// reference proves that the object is the XR's.
 //
 // After a revert, the pipeline may compose a second object for the same external resource. The detached
 // one then looks like a leftover, so deleting it must destroy nothing.

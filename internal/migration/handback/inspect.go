@@ -38,7 +38,7 @@ type inspection struct {
 	hashes map[string]string
 
 	plan Plan
-	// keptFromArgoCD has the XRs that their annotations keep Argo CD from deleting.
+	// keptFromArgoCD has the XRs whose annotations prevent Argo CD from deleting them.
 	keptFromArgoCD []object
 }
 
@@ -137,7 +137,7 @@ func (in *inspection) prepare(check string, c composite, detail, message, undo s
 	})
 }
 
-// refuse reports a hazard that a pause of the XR postpones.
+// refuse reports a blocker, or only a warning if the XR is paused.
 func (in *inspection) refuse(check string, c composite, message, remedy string) {
 	if c.xr().Paused() {
 		remedy += " Keep the XR paused until then."
@@ -177,6 +177,7 @@ func (in *inspection) checkComposite(ctx context.Context, c composite) {
 			"Wait until the XR is gone. "+xr.ReleaseHint(xcrd.CompositeKind(c.xrd).Resource().GroupResource(),
 				types.NamespacedName{Namespace: c.GetNamespace(), Name: c.GetName()})+".")
 	case x.IsDeleting():
+		return
 	case xr.IsPausedByHold(c.Unstructured):
 		in.reportPrune(c.object)
 	default:
@@ -189,16 +190,17 @@ func (in *inspection) checkComposite(ctx context.Context, c composite) {
 	}
 }
 
-// checkSynced exists because only a complete reconcile lists the resources that a pipeline omits.
+// checkSynced reports an XR whose last reconcile failed or is out of date. Only a complete
+// reconcile lists the resources that a pipeline omits.
 func (in *inspection) checkSynced(c composite) {
 	synced := c.condition(commonv1.TypeSynced)
 	message := fmt.Sprintf("It is not synced (%s), so Crossplane may run a pipeline whose deletions and adoptions are unknown.", cmp.Or(synced.Reason, "no status"))
 	switch {
 	case synced.Status == corev1.ConditionTrue:
-		if i := slices.IndexFunc(c.selectors(), object.isOutdated); i >= 0 {
+		if i := slices.IndexFunc(c.claimAndXR(), object.isOutdated); i >= 0 {
 			in.refuse("NotSynced", c, "The operator has not reconciled its last edit, so Crossplane may run a pipeline whose deletions are unknown.",
 				"Run the command again while the operator runs.")
-			in.plan.Findings[len(in.plan.Findings)-1].xr = c.selectors()[i]
+			in.plan.Findings[len(in.plan.Findings)-1].xr = c.claimAndXR()[i]
 		}
 	case c.xr().Paused():
 		in.add(Warning, "NotSynced", c.String(), message, "Check what its pipeline desires before you resume it.")

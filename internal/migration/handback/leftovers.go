@@ -54,14 +54,14 @@ func Leftovers(ctx context.Context, clients Clients, options Options) (Plan, err
 	}
 	owned := newForest(all)
 	for _, c := range pinned {
-		in.leave("Pinned", c.object, c.pinDetail(protectedData(owned.tree(c.object))),
+		in.addLeftover("Pinned", c.object, c.pinDetail(protectedData(owned.tree(c.object))),
 			"A rollback has pinned it, so it follows no change of its Composition.", in.howToUnpin(c))
 	}
 	in.reportResources(all, owned, findUnused(all, owned, xrs))
 	return in.plan, nil
 }
 
-func (in *inspection) leave(check string, o object, detail, message, remedy string) {
+func (in *inspection) addLeftover(check string, o object, detail, message, remedy string) {
 	in.plan.Findings = append(in.plan.Findings, Finding{Severity: Warning, Check: check, Object: o.String(), Detail: detail, Message: message, Remedy: remedy})
 }
 
@@ -88,9 +88,10 @@ func (in *inspection) listManaged(ctx context.Context) (all []object, _ error) {
 	return all, nil
 }
 
-// isPinnedByRollback relies on the field's manager, which changes when a user sets another policy.
+// isPinnedByRollback reports whether the rollback still manages the update policy. The field
+// manager changes when a user sets another policy.
 func (c composite) isPinnedByRollback() bool {
-	return slices.ContainsFunc(xr.ManagedFields(c.selectors()[0].Unstructured), func(e xr.ManagedFieldsEntry) bool {
+	return slices.ContainsFunc(xr.ManagedFields(c.claimAndXR()[0].Unstructured), func(e xr.ManagedFieldsEntry) bool {
 		return e.Manager == fieldManager && e.Applied && e.Owns(c.pathOf(fieldPolicy)...)
 	})
 }
@@ -123,7 +124,8 @@ func (f forest) tree(top object) []object {
 	return tree
 }
 
-// protectedData uses the built-in list of protected kinds, because a rollback removes the XR's own record.
+// protectedData names the objects that would lose data if the tree were deleted. It uses the
+// built-in list of protected kinds, because a rollback removes the list in the XR's status.
 func protectedData(tree []object) string {
 	var names []string
 	for _, o := range tree {
@@ -214,15 +216,15 @@ func (in *inspection) reportResources(all []object, owned forest, unused sets.Se
 		detail := "It shares an external resource with " + event.JoinNames(sharing, maxNamed) + "."
 		switch {
 		case len(sharing) > 0 && unused.Has(o.GetUID()):
-			in.leave("Shared", o, detail, shared, howToRemoveSharer(tree, unused))
+			in.addLeftover("Shared", o, detail, shared, howToRemoveSharer(tree, unused))
 		case len(sharing) > 0:
-			in.leave("Shared", o, detail, shared, "Keep it, because it is in use. Deleting either one DESTROYS the external resource, unless that one is set to orphan.")
+			in.addLeftover("Shared", o, detail, shared, "Keep it, because it is in use. Deleting either one DESTROYS the external resource, unless that one is set to orphan.")
 		case o.isDetached() && slices.ContainsFunc(tree, object.destroys):
-			in.leave("Detached", o, "", "It was detached from its XR, and deleting it DESTROYS its external resources.", "Attach it again, unless you want that."+guide)
+			in.addLeftover("Detached", o, "", "It was detached from its XR, and deleting it DESTROYS its external resources.", "Attach it again, unless you want that."+guide)
 		case o.isDetached():
-			in.leave("Detached", o, "", "It was detached from its XR. Its provider may apply no changes, and deleting it revokes no access.", "Attach it again if you need it."+guide)
+			in.addLeftover("Detached", o, "", "It was detached from its XR. Its provider may apply no changes, and deleting it revokes no access.", "Attach it again if you need it."+guide)
 		case o.isOrphanedByRollback():
-			in.leave("Orphaning", o, "", "A rollback has set it to orphan. Its provider may apply no changes, and deleting it neither destroys data nor revokes access.",
+			in.addLeftover("Orphaning", o, "", "A rollback has set it to orphan. Its provider may apply no changes, and deleting it neither destroys data nor revokes access.",
 				"Restore its policies to manage or destroy its external resource."+guide)
 		}
 	}

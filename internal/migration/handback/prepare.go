@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -61,9 +60,17 @@ func inspectReconciled(ctx context.Context, clients Clients, options Options) (P
 	for round := 1; ; round++ {
 		plan, err := Inspect(ctx, clients, options)
 		blockers := plan.Blockers()
-		lasts := func(f Finding) bool { return f.xr.Unstructured == nil || awaitReconcile(ctx, f.xr) != nil }
-		if len(blockers) == 0 || round == maxRounds || slices.ContainsFunc(blockers, lasts) {
+		if len(blockers) == 0 || round == maxRounds {
 			return plan, err
+		}
+		for _, f := range blockers {
+			if f.xr.Unstructured == nil {
+				return plan, err // No reconcile resolves this blocker.
+			}
+			reconciled := awaitReconcile(ctx, f.xr) == nil
+			if !reconciled {
+				return plan, err
+			}
 		}
 	}
 }

@@ -44,6 +44,7 @@ func (in *inspection) selectedByCrossplane(c composite, policy v1.UpdatePolicy) 
 	for i := range in.revisions {
 		switch r := &in.revisions[i]; {
 		case r.Labels[v1.LabelCompositionName] != composition.Name, !selector.Matches(labels.Set(r.Labels)):
+			continue
 		case r.Labels[v1.LabelCompositionHash] == in.hashes[composition.Name]:
 			return r // Crossplane gives it the highest number.
 		case selected == nil, r.Spec.Revision > selected.Spec.Revision:
@@ -117,8 +118,9 @@ func (in *inspection) howToUnpin(c composite) string {
 		"Unless you want that revision, first publish a correct %s. Then %s", selected.Name, publish, unpin)
 }
 
-// selectors returns the objects whose specs select the revision. A claim overwrites its XR, so it is first.
-func (c composite) selectors() []object {
+// claimAndXR returns the claim, if there is one, and the XR. Both specs select the revision. The
+// claim is first, because it overwrites the XR's selection.
+func (c composite) claimAndXR() []object {
 	if c.claim != nil {
 		return []object{*c.claim, c.object}
 	}
@@ -136,7 +138,7 @@ func (c composite) pathOf(field string) []string {
 // returns "". The manager of a create or update proves nothing, because it also owns the defaults.
 func (c composite) authorOfSelection() string {
 	engine := []string{fieldManager, v1.CompositeFieldManager, v1.ClaimFieldManager}
-	for _, o := range c.selectors() {
+	for _, o := range c.claimAndXR() {
 		var applied fields
 		_ = json.Unmarshal([]byte(o.GetAnnotations()[corev1.LastAppliedConfigAnnotation]), &applied) // It is usually absent.
 		for _, field := range [][]string{c.pathOf(fieldPolicy), c.pathOf(fieldRevision)} {
@@ -146,6 +148,7 @@ func (c composite) authorOfSelection() string {
 			for _, e := range xr.ManagedFields(o.Unstructured) {
 				switch {
 				case !e.Applied, !e.Owns(field...), slices.Contains(engine, e.Manager):
+					continue
 				case strings.HasPrefix(e.Manager, v1.ComposedFieldManagerPrefix):
 					return "the pipeline that composes " + o.String()
 				default:
@@ -157,15 +160,16 @@ func (c composite) authorOfSelection() string {
 	return ""
 }
 
-// pin uses the XR's present revision, because a rollout may have moved it since the inspection. An apply
-// also owns an unchanged reference, which then survives when its other managers omit it.
+// pin sets the Manual update policy and the XR's current revision. It reads the XR again, because a
+// rollout may have moved it since the inspection. Server-side apply takes ownership even of an
+// unchanged reference, which therefore stays when its other field managers omit it.
 func (c composite) pin(ctx context.Context) error {
 	live, err := c.reread(ctx)
 	if live == nil {
 		return err
 	}
 	name := cmp.Or(c.view(live).CompositionRevisionRef(), c.xr().CompositionRevisionRef())
-	for _, o := range c.selectors() {
+	for _, o := range c.claimAndXR() {
 		pinned := stubOf(xr.IDOf(o.Unstructured))
 		c.view(pinned).SetCompositionRevisionRef(name)
 		err := unstructured.SetNestedField(pinned.Object, string(v1.UpdateManual), c.pathOf(fieldPolicy)...)

@@ -92,8 +92,8 @@ func (c *checker) inspectComposedObject(u *unstructured.Unstructured, parent *co
 	}
 }
 
-// reportProtectedData reports an XR that has protected data, and the XRs and claims above it. Like
-// inspectProtection, it gives no warning.
+// reportProtectedData reports an XR that has protected data, and the XRs and claims above it. The
+// severity is Info, because users cannot create a ProtectionPolicy before the migration.
 func (c *checker) reportProtectedData(x *composite, seen sets.Set[*composite]) {
 	if x == nil || seen.Has(x) {
 		return

@@ -143,6 +143,7 @@ func (c *checker) inspectInput(ctx context.Context, severity Severity, comp *com
 		c.checkPermissions(ctx, severity, comp.object, gvk, namespace, readVerbs)
 		switch {
 		case gvk != secretKind || len(tenants.Clone().Delete(namespace)) == 0:
+			continue // It requires no Secret outside an XR's namespace.
 		case namespace == "":
 			c.add(Warning, checkSecrets, comp.object, "A function requires Secrets without a namespace. Crosswatch returns none from outside the XR's namespace.", requiredSecretFix)
 		default:

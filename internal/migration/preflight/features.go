@@ -18,7 +18,7 @@ const (
 	flagRevisionGC       = "enable-composition-revision-gc"
 )
 
-// ignoresPolicy reports whether a takeover would put the deletion policy into effect.
+// ignoresPolicy reports whether Crossplane ignores a deletion policy that Crosswatch would follow.
 func (c *checker) ignoresPolicy(comp *composition) bool {
 	policy := comp.spec.DeletionPolicy
 	kind := comp.spec.CompositeTypeRef.GroupVersionKind().GroupKind()

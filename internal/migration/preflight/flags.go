@@ -28,6 +28,7 @@ func parseFlags(container *corev1.Container) flags {
 		name, value, hasValue := strings.Cut(strings.TrimLeft(arg, "-"), "=")
 		switch {
 		case !strings.HasPrefix(arg, "-"):
+			continue
 		case hasValue:
 			parsed[name] = value
 		case i+1 < len(args) && !strings.HasPrefix(args[i+1], "-"):

@@ -45,6 +45,7 @@ func (c *checker) inspectCluster(ctx context.Context) {
 		for _, v := range crd.Spec.Versions {
 			switch object := "CustomResourceDefinition " + name; {
 			case slices.Contains(shipped, v.Name):
+				continue
 			case slices.Contains(crd.Status.StoredVersions, v.Name):
 				c.add(Blocker, checkStoredVersions, object,
 					fmt.Sprintf("Objects may be stored as %s. Crosswatch's CRD lacks that version, so the API server would reject the CRD.", v.Name),

@@ -76,10 +76,6 @@ func (c *checker) inspectPackage(u *unstructured.Unstructured) {
 		c.add(Warning, checkPackages, object, "The tag is not a full version number. If it moves, Crosswatch does not install the new image.",
 			"Pin a version, or set packagePullPolicy: Always.")
 	}
-	c.inspectResponseCache(u)
-}
-
-func (c *checker) inspectResponseCache(u *unstructured.Unstructured) {
 	if u.GetKind() == "Function" && c.crossplane.flags["enable-function-response-cache"] != "true" && u.GetAnnotations()[pkgv1.AnnotationFunctionCache] != "off" {
 		c.add(Info, checkTTL, describe(u), "Crosswatch caches a function's response to an identical request until its TTL expires, 60s by default in the SDKs.",
 			"If a function must be called in every reconcile, annotate it with "+pkgv1.AnnotationFunctionCache+"=off.")
@@ -128,7 +124,8 @@ func (c *checker) inspectProviderRevision(u *unstructured.Unstructured) {
 	}
 }
 
-// inspectProtection is no warning, because a cluster without Crosswatch cannot have the remedy yet.
+// inspectProtection reports a provider that the built-in list of protected kinds does not cover.
+// The severity is Info, because users cannot create a ProtectionPolicy before the migration.
 func (c *checker) inspectProtection(revision *unstructured.Unstructured, group string) {
 	if protection.KnowsProvider(group) {
 		return
@@ -146,6 +143,7 @@ func (c *checker) inspectProtection(revision *unstructured.Unstructured, group s
 func (c *checker) inspectImageConfig(u *unstructured.Unstructured) {
 	switch {
 	case !hasSpecField(u, "verification"):
+		return
 	case c.crossplane.flags.isOff("enable-signature-verification"):
 		c.add(Warning, checkSignatures, describe(u), "Crossplane skips signature verification, but Crosswatch enforces it.",
 			"Run cosign verify on the matching packages, or remove spec.verification.")

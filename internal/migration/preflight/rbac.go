@@ -77,10 +77,10 @@ func (a *access) generate(crdName string) bool {
 	return a.generated.Has(r)
 }
 
-// recordList takes the result of listing a source of permissions.
+// recordList marks the prediction as partial if a source of permissions was not listed in full.
 func (a *access) recordList(complete bool) { a.partial = a.partial || !complete }
 
-// severity downgrades a denial that an unreadable object could disprove.
+// severity returns s, or Unknown if an unreadable object might grant the missing permission.
 func (a *access) severity(s Severity) Severity {
 	if a.partial {
 		return Unknown
@@ -88,7 +88,8 @@ func (a *access) severity(s Severity) Severity {
 	return s
 }
 
-// inspectRBAC decodes Roles as ClusterRoles, and ClusterRoleBindings as RoleBindings.
+// inspectRBAC loads the roles and bindings, and reports the permissions that Crosswatch would lack.
+// It decodes Roles as ClusterRoles, and ClusterRoleBindings as RoleBindings.
 func (c *checker) inspectRBAC(ctx context.Context) {
 	roles := map[types.NamespacedName][]rbacv1.PolicyRule{}
 	aggregated := map[string][]rbacv1.PolicyRule{}

@@ -14,8 +14,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/migration/handback"
 )
 
-// inspectLeftovers repeats the list with which a rollback ends. Leftovers outlast Crosswatch's CRDs, but most
-// clusters without those never had a rollback, so their users need not be allowed to list every managed resource.
+// inspectLeftovers reports what an earlier rollback has left to do, even if Crosswatch's CRDs are
+// gone. Without those CRDs it ignores read errors: such a cluster has probably had no rollback, so
+// its users should not need permission to list every managed resource.
 func (c *checker) inspectLeftovers(ctx context.Context, cfg *rest.Config) {
 	_, ranCrosswatch := c.resourceOf(ctx, v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy))
 	var left handback.Plan
