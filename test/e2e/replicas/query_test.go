@@ -105,7 +105,7 @@ func TestPluginCoversAllShards(t *testing.T) {
 		{line: "dependents configmap/settings --transitive -o yaml", want: []string{"Tier", "Stack"}},
 		{line: "trace stack/shop", want: []string{"settings", "limits", "Gadget/shop"}},
 		// The Tier is affected both directly and through the Stack, and the Probe indirectly.
-		{line: "diff -f -", stdin: proposeValue("settings", "blue"), want: []string{"blue-blue-low", "2 changed, 1 unchanged"}},
+		{line: "diff -f -", stdin: proposeValue("settings", "blue"), want: []string{"blue-blue-low", "~~~ Probe/shop", "3 changed, 0 unchanged"}},
 		// Each shard has the root of a tree.
 		{
 			line: "diff -f - -o yaml", stdin: proposeValue("limits", "high") + fmt.Sprintf(newXR, "Stack", "blog") + fmt.Sprintf(newXR, "Probe", "wiki"),
