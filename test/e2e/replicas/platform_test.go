@@ -50,7 +50,7 @@ func platformFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, 
 		respond.Require(rsp, "gadget", respond.Selector{APIVersion: apiVersion, Kind: kind, Namespace: key.Namespace, Name: key.Name})
 		if gadgets, _ := respond.Required(req, "gadget"); len(gadgets) > 0 {
 			color, _, _ := unstructured.NestedString(gadgets[0], "spec", "color")
-			respond.Status(rsp, map[string]any{"color": color})
+			respond.Status(rsp, map[string]any{"value": color})
 		}
 	}
 	return rsp, nil
@@ -68,7 +68,7 @@ func (env *testEnv) createPlatform() *platform {
 	env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "red"}))
 	env.Create(env.ConfigMap("limits", nil, map[string]string{"value": "low"}))
 	env.WaitReady(env.CreateXR(p.stack, "shop", nil), env.CreateXR(p.probe, "shop", nil), env.Object(p.tier, "shop"))
-	env.Eventually("the Probe to read the Gadget", env.HasField(env.Object(p.probe, "shop"), "red-red-low", "status", "color"))
+	env.Eventually("the Probe to read the Gadget", env.HasField(env.Object(p.probe, "shop"), "red-red-low", "status", "value"))
 	return p
 }
 
