@@ -92,7 +92,7 @@ func (g *gate) awaitTurn(ctx context.Context, origin Origin) *bulkCall {
 	g.grantTurnsLocked()
 	for call.since.IsZero() {
 		silence := min(time.Since(arrived), time.Since(g.lastResponseAt))
-		left := g.bulkPatience() - silence
+		left := g.turnTimeout() - silence
 		if left <= 0 || ctx.Err() != nil {
 			g.grantLocked(call)
 			break
@@ -115,14 +115,14 @@ func (g *gate) endTurnLocked(call *bulkCall) {
 	g.grantTurnsLocked()
 }
 
-// bulkPatience is the time after which a call may hang, and no longer keeps bulk calls back.
-func (g *gate) bulkPatience() time.Duration {
+// turnTimeout is the time after which a call may hang, and no longer keeps bulk calls back.
+func (g *gate) turnTimeout() time.Duration {
 	return max(minOverdueAfter, 2*g.capacity.recent)
 }
 
 func (g *gate) grantTurnsLocked() {
 	g.bulkRunning = slices.DeleteFunc(g.bulkRunning, func(c *bulkCall) bool {
-		return time.Since(c.since) >= g.bulkPatience()
+		return time.Since(c.since) >= g.turnTimeout()
 	})
 	for call := g.nextTurnLocked(); call != nil; call = g.nextTurnLocked() {
 		g.grantLocked(call)
@@ -180,7 +180,7 @@ func (g *gate) bulkLimitLocked() int {
 		limit = minBulkLimit
 	}
 	for _, p := range g.inFlight {
-		if p.bulk == nil && time.Since(p.startTime) < g.bulkPatience() {
+		if p.bulk == nil && time.Since(p.startTime) < g.turnTimeout() {
 			limit--
 		}
 	}
