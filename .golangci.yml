@@ -148,7 +148,7 @@ linters:
           allow: [github.com/crosswatch-io/crosswatch/internal/engine/history$]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine, desc: this folder does not depend on watches}]
         xpkg:
-          files: ["**/internal/**", "!**/internal/{migration,xpkg}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{migration,preview,xpkg}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xpkg, desc: this folder does not depend on packages}]
         ops:
           files: ["**/internal/**", "!**/internal/{migration,ops}/**", "!$test"]

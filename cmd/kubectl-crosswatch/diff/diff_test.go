@@ -151,7 +151,7 @@ func TestAChangeInALongTextShowsItsField(t *testing.T) {
 	text := strings.Repeat("line\n", 50)
 	result := fmt.Sprintf(`{xrs: [{changes: [{type: modified, before: {data: {a.conf: %q}}, after: {data: {a.conf: %q}}}]}]}`, text, text+"last\n")
 	stdout, _, _ := run(t, "", result, nil)
-	if !strings.Contains(stdout, "  data[a.conf]: ...\n    line\n    line\n    line\n+   last\n") {
+	if !strings.Contains(stdout, "  data[a.conf]: ...\n"+strings.Repeat("    line\n", 3)+"+   last\n") {
 		t.Errorf("want the field and three lines of context, got:\n%s", stdout)
 	}
 }

@@ -71,11 +71,12 @@ func (p permissions) String() string {
 		}
 		merged.add(t, verbs.UnsortedList()...)
 	}
-	lines := []string{"you lack these permissions:"}
+	var text strings.Builder
+	text.WriteString("you lack these permissions:")
 	for _, t := range slices.SortedFunc(maps.Keys(merged), func(a, b target) int { return cmp.Compare(a.resource, b.resource) }) {
-		lines = append(lines, fmt.Sprintf("%s %s", strings.Join(sets.List(merged[t]), ", "), t))
+		fmt.Fprintf(&text, "\n  %s %s", strings.Join(sets.List(merged[t]), ", "), t)
 	}
-	return strings.Join(lines, "\n  ")
+	return text.String()
 }
 
 // An accessReview finds the permissions that a diff lacks. A preview stops at its first denial, so

@@ -158,7 +158,7 @@ func TestHolds(t *testing.T) {
 		"nested without data":     {omitting(nested(cache(), password())), "due"},
 		"Usage of a held one":     {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
 		"restored":                {omitting(cache(func(c *model.Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
-		"XR yet to compose":       {model.DeletionFacts{Candidates: []model.Candidate{cache(external), password(), candidate("app", protection.Unprotected)}, Uncomposed: []model.Uncomposed{{time.Time{}.Add(time.Hour), "cause"}}}, "incomplete,due,due"},
+		"XR yet to compose":       {model.DeletionFacts{Candidates: []model.Candidate{cache(external), password(), candidate("app", protection.Unprotected)}, Uncomposed: []model.Uncomposed{{CreatedAt: time.Time{}.Add(time.Hour), Cause: "cause"}}}, "incomplete,due,due"},
 		"teardown":                {withProtectedElsewhere(withSharer(model.DeletionFacts{Teardown: true, Candidates: []model.Candidate{database(external), password()}})), "due,due"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -289,7 +289,8 @@ func (p *planner) pendingDefinition() (incomplete, unknownXRD string) {
 // schemaSources returns the objects whose fields can reach the pipeline: the XR, what it requires or
 // composes, its ancestors, and what those compose.
 func (p *planner) schemaSources() []dependency.Reference {
-	refs := []dependency.Reference{model.ReferenceTo(p.Job.XR.Unstructured), model.ParentRef(p.Job.XR.Unstructured)}
+	refs := make([]dependency.Reference, 0, len(p.Observed.Composed))
+	refs = append(refs, model.ReferenceTo(p.Job.XR.Unstructured), model.ParentRef(p.Job.XR.Unstructured))
 	for _, r := range p.Desired.Pipeline.Requirements {
 		refs = append(refs, r.Reference)
 	}

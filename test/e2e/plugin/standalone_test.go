@@ -72,7 +72,7 @@ spec:
 
 // TestDiffPredictsEitherEngine previews the same changes for both engines. TestDiffPredictsCrossplane, in test/e2e/interop,
 // compares the predictions for Crossplane with the real one.
-func TestDiffPredictsEitherEngine(t *testing.T) {
+func TestDiffPredictsEitherEngine(t *testing.T) { //nolint:tparallel // The engine changes between the subtests.
 	t.Parallel()
 	c := startRehearsalCluster(t)
 	operator := c.startOperator()
