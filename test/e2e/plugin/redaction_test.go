@@ -90,8 +90,12 @@ func TestEchoedSecretIsNotDisclosed(t *testing.T) {
 		if how != "warning" {
 			expect(how+": status", func() string { return fmt.Sprint(env.Field(xr, "status")) })
 		}
+		proposed := how
+		if how == "warning" {
+			proposed = "new" // diff omits a warning that an XR already has.
+		}
 		expect(how+": diff", func() string {
-			return fmt.Sprintf("%+v", env.diff(proposeApply(env.xr(how, map[string]any{"team": how, "flagship": "a"}))))
+			return fmt.Sprintf("%+v", env.diff(proposeApply(env.xr(proposed, map[string]any{"team": how, "flagship": "a"}))))
 		})
 		if how == "invalid" {
 			continue
