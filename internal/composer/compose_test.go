@@ -934,3 +934,23 @@ func TestDeletedXRStopsApplyingWhenItFindsAnOrphan(t *testing.T) {
 		t.Errorf("got writes %v, want none", writes)
 	}
 }
+
+// The cache has seen the garbage collector delete a resource, but has not seen the deletion of the XR.
+func TestDeletedXRRecreatesNoResource(t *testing.T) {
+	f := newFixture(t, v1.ScopeNamespaced, "render")
+	f.desires("render", map[string]object{"a": thing("a", object{"n": 1})})
+	if _, err := f.compose(t); err != nil {
+		t.Fatal(err)
+	}
+	stale := f.app()
+	f.Remove(apps, namespace, appName)
+	f.Remove(things, namespace, "a")
+	f.writes()
+
+	if _, err := f.composeXR(t.Context(), stale); !errors.Is(err, adopt.ErrOwnerDeleted) {
+		t.Errorf("got error %v, want ErrOwnerDeleted", err)
+	}
+	if writes := f.writes(); len(writes) > 0 {
+		t.Errorf("got writes %v, want none", writes)
+	}
+}

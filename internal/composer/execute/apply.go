@@ -172,6 +172,11 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 			return err
 		}
 	}
+	if existing == nil {
+		if err := e.checkRecreation(ctx, ref); err != nil {
+			return fmt.Errorf("cannot recreate %s: %w", ref, err)
+		}
+	}
 	adopting := false
 	if existing != nil {
 		check := e.client.Existing(&e.values.Observed.State, ref, req.Resource, existing)
@@ -191,6 +196,22 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 	err = e.applyChecked(ctx, t, req)
 	t.adopted = adopting && err == nil
 	return err
+}
+
+// checkRecreation keeps an XR from recreating a resource that the garbage collector has deleted with it. The cache
+// can see that deletion before the XR's. A new resource needs no check, because the write of its reference has
+// just found that the XR is not being deleted.
+func (e *executor) checkRecreation(ctx context.Context, ref dependency.Reference) error {
+	job := &e.values.Job
+	if job.IsPreview() || job.XR.IsDeleting() {
+		return nil
+	}
+	observed := &e.values.Observed
+	isNew := observed.ObservedAt(ref) == nil && !observed.IsMissing(ref)
+	if isNew {
+		return nil
+	}
+	return e.verifyXR(ctx)
 }
 
 // takeOver removes the leftovers of other controllers from an object, and returns the latest version of req.Live.

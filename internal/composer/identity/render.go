@@ -213,7 +213,8 @@ func inheritedName(object *unstructured.Unstructured, observed *model.Observatio
 // function numbers its resources and the numbers shift. Objects are then matched by metadata.name.
 func (d *renderer) isSameObject(object *unstructured.Unstructured, observed *model.Observation) bool {
 	observedID := model.IdentityOf(observed.Ref)
-	desiredID := model.IdentityOf(d.desiredRefFor(object, observed))
+	desiredRef := d.desiredRefFor(object, observed)
+	desiredID := model.IdentityOf(desiredRef)
 	switch {
 	case observedID.Kind != desiredID.Kind:
 		return false
@@ -226,7 +227,7 @@ func (d *renderer) isSameObject(object *unstructured.Unstructured, observed *mod
 	}
 	isAnother := slices.ContainsFunc(d.State.Composed, func(o *model.Observation) bool { return model.IdentityOf(o.Ref) == desiredID })
 	// A deleted object is created again, and does not take the place of an undesired one.
-	isMissing := slices.ContainsFunc(d.State.Missing, func(ref dependency.Reference) bool { return model.IdentityOf(ref) == desiredID })
+	isMissing := d.State.IsMissing(desiredRef)
 	return !isAnother && !isMissing && !d.named[observedID]
 }
 

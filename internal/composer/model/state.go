@@ -191,6 +191,11 @@ func (s *State) ObservedAt(ref dependency.Reference) *unstructured.Unstructured 
 	return nil
 }
 
+// IsMissing reports whether the XR references the object, and the object does not exist.
+func (s *State) IsMissing(ref dependency.Reference) bool {
+	return slices.ContainsFunc(s.Missing, func(missing dependency.Reference) bool { return IdentityOf(missing) == IdentityOf(ref) })
+}
+
 // SetController makes the XR the object's controller and preserves other owner references. It fails
 // if the object has another controller.
 func (s *State) SetController(object *unstructured.Unstructured) error {
