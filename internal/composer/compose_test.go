@@ -935,22 +935,36 @@ func TestDeletedXRStopsApplyingWhenItFindsAnOrphan(t *testing.T) {
 	}
 }
 
-// The cache has seen the garbage collector delete a resource, but has not seen the deletion of the XR.
+// The garbage collector has deleted a resource, and the cache still has the XR.
 func TestDeletedXRRecreatesNoResource(t *testing.T) {
-	f := newFixture(t, v1.ScopeNamespaced, "render")
-	f.desires("render", map[string]object{"a": thing("a", object{"n": 1})})
-	if _, err := f.compose(t); err != nil {
-		t.Fatal(err)
-	}
-	stale := f.app()
-	f.Remove(apps, namespace, appName)
-	f.Remove(things, namespace, "a")
-	f.writes()
+	for name, tc := range map[string]struct{ resourceCached, tearingDown bool }{
+		"ResourceIsMissing": {},
+		"ResourceIsCached":  {resourceCached: true},
+		"DuringATeardown":   {tearingDown: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t, v1.ScopeNamespaced, "render")
+			f.desires("render", map[string]object{"a": thing("a", object{"n": 1})})
+			if _, err := f.compose(t); err != nil {
+				t.Fatal(err)
+			}
+			stale := f.app()
+			if tc.tearingDown {
+				stale.SetDeletionTimestamp(new(metav1.Now()))
+			}
+			if tc.resourceCached {
+				f.cached = map[string]*unstructured.Unstructured{"a": f.Get(things, namespace, "a")}
+			}
+			f.Remove(apps, namespace, appName)
+			f.Remove(things, namespace, "a")
+			f.desires("render", map[string]object{"a": thing("a", object{"n": 2})})
 
-	if _, err := f.composeXR(t.Context(), stale); !errors.Is(err, adopt.ErrOwnerDeleted) {
-		t.Errorf("got error %v, want ErrOwnerDeleted", err)
-	}
-	if writes := f.writes(); len(writes) > 0 {
-		t.Errorf("got writes %v, want none", writes)
+			if _, err := f.composeXR(t.Context(), stale); !errors.Is(err, adopt.ErrOwnerDeleted) {
+				t.Errorf("got error %v, want ErrOwnerDeleted", err)
+			}
+			if f.Get(things, namespace, "a") != nil {
+				t.Error("the resource was recreated")
+			}
+		})
 	}
 }

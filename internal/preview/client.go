@@ -140,7 +140,9 @@ func (c dryRunClient) Apply(ctx context.Context, name string, desired *unstructu
 		return nil, err
 	}
 	desired = desired.DeepCopy()
-	desired.SetResourceVersion("") // A precondition on a simulated object does not hold on the server.
+	// A precondition on a simulated object does not hold on the server.
+	desired.SetResourceVersion("")
+	desired.SetUID("")
 	return c.applyToOther(ctx, name, desired, o, subresources)
 }
 

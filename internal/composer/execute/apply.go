@@ -198,18 +198,17 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 	return err
 }
 
-// checkRecreation keeps an XR from recreating a resource that the garbage collector has deleted with it. The cache
-// can see that deletion before the XR's. A new resource needs no check, because the write of its reference has
-// just found that the XR is not being deleted.
+// checkRecreation keeps an XR from recreating a composed resource that the garbage collector has deleted with it.
+// The cache can see that deletion before the XR's. A new composed resource needs no check, because the write of
+// its reference is conditional on the XR's version.
 func (e *executor) checkRecreation(ctx context.Context, ref dependency.Reference) error {
-	job := &e.values.Job
-	if job.IsPreview() || job.XR.IsDeleting() {
-		return nil
-	}
 	observed := &e.values.Observed
 	isNew := observed.ObservedAt(ref) == nil && !observed.IsMissing(ref)
-	if isNew {
+	if isNew || e.values.Job.IsPreview() {
 		return nil
+	}
+	if e.values.Job.XR.IsDeleting() {
+		return e.verifyTeardown(ctx)
 	}
 	return e.verifyXR(ctx)
 }

@@ -14,10 +14,12 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -114,4 +116,19 @@ func (e *executor) verifyXR(ctx context.Context) error {
 		e.xrDeleted.Store(true)
 	}
 	return err
+}
+
+// verifyTeardown is verifyXR for a deleting XR, whose teardown ends when a user removes its finalizer.
+func (e *executor) verifyTeardown(ctx context.Context) error {
+	x := e.values.Job.XR
+	stored, err := e.client.XR.API.Get(ctx, x.GetName(), metav1.GetOptions{})
+	isGone := apierror.IsObjectNotFound(err)
+	if err != nil && !isGone {
+		return fmt.Errorf("cannot get its owner: %w", apierror.Stable(err))
+	}
+	if isGone || stored.GetUID() != x.GetUID() || !e.client.XR.As(stored).HasFinalizer(v1.FinalizerComposite) {
+		e.xrDeleted.Store(true)
+		return adopt.ErrOwnerDeleted
+	}
+	return nil
 }

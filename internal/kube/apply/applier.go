@@ -34,8 +34,8 @@ type Request struct {
 	// Live is the last observed object, or nil if it does not exist. It is not modified.
 	Live *unstructured.Unstructured
 
-	// OptimisticLock makes the apply fail with a conflict if the object changed since Live was
-	// read.
+	// OptimisticLock makes the apply fail with a conflict if the object was changed or deleted
+	// since Live was read.
 	OptimisticLock bool
 	// CreateOnly makes the apply fail with a conflict if Live is nil and the object exists.
 	CreateOnly bool
@@ -167,6 +167,7 @@ func (a *Applier) send(ctx context.Context, in Request) (*unstructured.Unstructu
 	case in.OptimisticLock && in.Live != nil:
 		object = object.DeepCopy()
 		object.SetResourceVersion(in.Live.GetResourceVersion())
+		object.SetUID(in.Live.GetUID()) // Without it, the apply would recreate a deleted object.
 	case in.CreateOnly && in.Live == nil:
 		object = object.DeepCopy()
 		object.SetResourceVersion(createOnlyVersion)
