@@ -57,7 +57,8 @@ func (env *testEnv) serveService(backends ...string) string {
 }
 
 // retryDeletions deletes each object every 100 ms until stop is called, and fails the test if that
-// succeeds. timedOut is a check that a call of the webhook has timed out.
+// succeeds. timedOut is a check that a call of the webhook has timed out. Only a few attempts for an object
+// are pending at once, because a slow machine could otherwise never catch up with them.
 func (env *testEnv) retryDeletions(objects ...client.Object) (timedOut framework.Check, stop func()) {
 	ctx, cancel := context.WithCancel(env.T.Context())
 	var running sync.WaitGroup
@@ -72,7 +73,14 @@ func (env *testEnv) retryDeletions(objects ...client.Object) (timedOut framework
 	}
 	for _, obj := range objects {
 		running.Go(func() {
-			wait.Until(func() { running.Go(func() { attempt(obj) }) }, 100*time.Millisecond, ctx.Done())
+			pending := make(chan struct{}, 4)
+			wait.Until(func() {
+				pending <- struct{}{}
+				running.Go(func() {
+					attempt(obj)
+					<-pending
+				})
+			}, 100*time.Millisecond, ctx.Done())
 		})
 	}
 	return func() (bool, string) { return timeout.Load(), "no timeout" }, func() {
