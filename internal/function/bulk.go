@@ -42,7 +42,8 @@ type capacity struct {
 func (c *capacity) isMeasuring() bool { return c.atLimit >= roundsAtLimit*c.limit }
 
 // observe records a response, with the number of calls in flight when its call started and ended.
-func (c *capacity) observe(latency time.Duration, atStart, atEnd int) {
+// userIsWaiting is true if a call that is not bulk seems to be queued in the function.
+func (c *capacity) observe(latency time.Duration, atStart, atEnd int, userIsWaiting bool) {
 	latency = max(latency, time.Millisecond) // Smaller differences are noise.
 	if c.recent == 0 {
 		c.recent = latency
@@ -61,12 +62,20 @@ func (c *capacity) observe(latency time.Duration, atStart, atEnd int) {
 	// A saturated function's latency is proportional to the number of calls in flight.
 	acceptable := maxSlowdown * c.unloaded
 	limitAt := func(measured time.Duration) int { return int(time.Duration(atStart) * acceptable / measured) }
-	if c.recent > acceptable {
-		c.limit = max(minBulkLimit, limitAt(c.recent))
-		return
+	next := c.limit
+	switch {
+	case c.recent > acceptable:
+		next = limitAt(c.recent)
+	case limitAt(max(latency, c.recent, c.unloaded)) > c.limit:
+		// One step for each response still doubles the limit in a round. A larger step would
+		// overshoot, because a call can be quick by overtaking others.
+		next++
 	}
-	// Few calls in flight are no reason to lower the limit, nor is one quick call a reason to raise it.
-	c.limit = max(c.limit, limitAt(max(latency, c.recent, c.unloaded)))
+	if userIsWaiting {
+		// No bulk call replaces the one that has ended, so the function's queue drains.
+		next = min(next, c.limit-1)
+	}
+	c.limit = max(minBulkLimit, next)
 }
 
 // A bulkCall is a call that waits for its turn, or has it.
@@ -172,6 +181,15 @@ func (g *gate) concurrencyLocked() int {
 	return 0
 }
 
+// isUserWaitingLocked reports whether a call that is not bulk seems to be queued in the function: it is
+// late, and the call that has ended did not overtake it.
+func (g *gate) isUserWaitingLocked(ended *permit) bool {
+	return slices.ContainsFunc(g.inFlight, func(p *permit) bool {
+		isLate := time.Since(p.startTime) > g.capacity.unloaded
+		return p.bulk == nil && isLate && p.number >= ended.number
+	})
+}
+
 // bulkLimitLocked returns the capacity that other calls leave. It is at least one, so that bulk work
 // finishes while users keep editing.
 func (g *gate) bulkLimitLocked() int {
@@ -181,7 +199,7 @@ func (g *gate) bulkLimitLocked() int {
 	}
 	for _, p := range g.inFlight {
 		if p.bulk == nil && time.Since(p.startTime) < g.turnTimeout() {
-			limit--
+			limit -= maxSlowdown // The limit has this many calls for each that the function serves at once.
 		}
 	}
 	return max(1, limit)

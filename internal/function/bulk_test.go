@@ -72,6 +72,7 @@ func (f *loadedFunction) fanOut(origin Origin, cost costFunc) time.Duration {
 				f.call(origin, cost)
 			}
 		})
+		<-time.After(time.Nanosecond) // The first calls set the unloaded latency, so their order must not vary.
 	}
 	workers.Wait()
 	return time.Since(began)
@@ -135,6 +136,33 @@ func TestBulkCallsKeepTheThroughputOfAFunction(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestEditsDoNotThrottleAFunctionWithSpareCapacity(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cost := callCosts["Varying"]
+		unlimited := newLoadedFunction(t, 1000).fanOut(Origin{}, cost)
+		f := newLoadedFunction(t, 1000)
+		var finished atomic.Bool
+		var user sync.WaitGroup
+		user.Go(func() {
+			random := rand.New(rand.NewPCG(3, 4))
+			for !finished.Load() {
+				<-time.After(time.Microsecond)
+				f.call(Origin{}, cost(random))
+			}
+		})
+		// The first fan-out has to find the function's capacity.
+		for _, allowed := range []float64{2.5, 1.3} {
+			ratio := float64(f.fanOut(bulkOrigin(""), cost)) / float64(unlimited)
+			t.Logf("The fan-out took %.2f times as long as without a limit", ratio)
+			if ratio > allowed {
+				t.Errorf("want at most %.1f", allowed)
+			}
+		}
+		finished.Store(true)
+		user.Wait()
+	})
 }
 
 func TestBulkLimitRecoversWhenTheNetworkBecomesSlower(t *testing.T) {

@@ -248,6 +248,7 @@ func (g *gate) burstExhausted(now time.Time) bool {
 func (g *gate) release(p *permit, result *callError) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	userIsWaiting := g.isUserWaitingLocked(p)
 	i := slices.Index(g.inFlight, p)
 	g.inFlight = slices.Delete(g.inFlight, i, i+1)
 	if p.probe {
@@ -260,7 +261,7 @@ func (g *gate) release(p *permit, result *callError) {
 		g.lastErr = nil
 		g.lastResponseAt = time.Now()
 		if result == nil {
-			g.capacity.observe(time.Since(p.startTime), p.concurrency, g.concurrencyLocked()+1)
+			g.capacity.observe(time.Since(p.startTime), p.concurrency, g.concurrencyLocked()+1, userIsWaiting)
 		}
 		delete(g.failures, p.origin.XR)
 		if len(g.inFlight) == 0 {
