@@ -968,3 +968,29 @@ func TestDeletedXRRecreatesNoResource(t *testing.T) {
 		})
 	}
 }
+
+// In a foreground deletion, the garbage collector removes the XR's reference from an object with a second owner.
+func TestTeardownDoesNotRestoreAReferenceThatWasJustRemoved(t *testing.T) {
+	f := newFixture(t, v1.ScopeNamespaced, "render")
+	f.desires("render", map[string]object{"a": thing("a", object{"n": 1})})
+	if _, err := f.compose(t); err != nil {
+		t.Fatal(err)
+	}
+	deleting := f.app()
+	deleting.SetDeletionTimestamp(new(metav1.Now()))
+	deleting.SetFinalizers([]string{metav1.FinalizerDeleteDependents})
+	f.cached = map[string]*unstructured.Unstructured{"a": f.Get(things, namespace, "a")}
+	f.Edit(things, f.Get(things, namespace, "a"), "garbage-collector", func(o object) {
+		live := unstructured.Unstructured{Object: o}
+		live.SetLabels(map[string]string{xr.LabelTeardownGuard: string(deleting.GetUID())})
+		live.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "b", UID: "b"}})
+	})
+	f.desires("render", map[string]object{"a": thing("a", object{"n": 2})})
+
+	if _, err := f.composeXR(t.Context(), deleting); err != nil {
+		t.Fatal(err)
+	}
+	if owners := f.Get(things, namespace, "a").GetOwnerReferences(); len(owners) != 1 {
+		t.Errorf("got the owners %v, want only b", owners)
+	}
+}

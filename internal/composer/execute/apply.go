@@ -190,12 +190,27 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 	if req.Live, err = e.takeOver(ctx, ref, req, existing); err != nil {
 		return err
 	}
+	if req.Live != nil && e.values.Observed.LostOwnerReference(req.Live) {
+		req.Object = withoutOwner(req.Object, req.Owner) // The garbage collector would remove the reference again.
+	}
 	if req, err = e.guardUpdate(ctx, t, req); err != nil || t.deferred {
 		return err
 	}
 	err = e.applyChecked(ctx, t, req)
 	t.adopted = adopting && err == nil
 	return err
+}
+
+func withoutOwner(obj *unstructured.Unstructured, owner types.UID) *unstructured.Unstructured {
+	var others []metav1.OwnerReference
+	for _, ref := range obj.GetOwnerReferences() {
+		if ref.UID != owner {
+			others = append(others, ref)
+		}
+	}
+	obj = obj.DeepCopy()
+	obj.SetOwnerReferences(others)
+	return obj
 }
 
 // checkRecreation keeps an XR from recreating a composed resource that the garbage collector has deleted with it.

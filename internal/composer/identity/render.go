@@ -141,7 +141,7 @@ func (d *renderer) renderOne(name string, object *unstructured.Unstructured, obs
 		return nil, err
 	}
 	d.setNamespace(object, name)
-	if err := d.setMetadata(object, name, observed); err != nil {
+	if err := d.setMetadata(object, name); err != nil {
 		return nil, err
 	}
 	return &model.Resource{
@@ -267,7 +267,7 @@ func (d *renderer) setNamespace(object *unstructured.Unstructured, name string) 
 
 // setMetadata links the object to the XR. It drops server-set metadata, because functions often
 // return observed objects.
-func (d *renderer) setMetadata(object *unstructured.Unstructured, name string, observed *model.Observation) error {
+func (d *renderer) setMetadata(object *unstructured.Unstructured, name string) error {
 	metadata, ok := object.Object["metadata"].(map[string]any)
 	if !ok {
 		return errors.New("metadata must be an object")
@@ -290,9 +290,6 @@ func (d *renderer) setMetadata(object *unstructured.Unstructured, name string, o
 	}
 	if err := setIn(metadata, "annotations", v1.AnnotationCompositionResourceName, name); err != nil {
 		return err
-	}
-	if observed != nil && d.State.LostOwnerReference(observed.Object) && model.IdentityOf(observed.Ref) == model.IdentityOf(d.desiredRefFor(object, observed)) {
-		return nil // The garbage collector would remove the reference again.
 	}
 	return d.State.SetController(object)
 }
