@@ -937,10 +937,11 @@ func TestDeletedXRStopsApplyingWhenItFindsAnOrphan(t *testing.T) {
 
 // The garbage collector has deleted a resource, and the cache still has the XR.
 func TestDeletedXRRecreatesNoResource(t *testing.T) {
-	for name, tc := range map[string]struct{ resourceCached, tearingDown bool }{
+	for name, tc := range map[string]struct{ resourceCached, tearingDown, takingOver bool }{
 		"ResourceIsMissing": {},
 		"ResourceIsCached":  {resourceCached: true},
 		"DuringATeardown":   {tearingDown: true},
+		"DuringATakeover":   {resourceCached: true, takingOver: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t, v1.ScopeNamespaced, "render")
@@ -954,6 +955,11 @@ func TestDeletedXRRecreatesNoResource(t *testing.T) {
 			}
 			if tc.resourceCached {
 				f.cached = map[string]*unstructured.Unstructured{"a": f.Get(things, namespace, "a")}
+			}
+			if tc.takingOver {
+				entries := f.cached["a"].GetManagedFields()
+				entries[0].Manager = "apiextensions.crossplane.io/composed/former"
+				f.cached["a"].SetManagedFields(entries)
 			}
 			f.Remove(apps, namespace, appName)
 			f.Remove(things, namespace, "a")

@@ -172,11 +172,6 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 			return err
 		}
 	}
-	if existing == nil {
-		if err := e.checkRecreation(ctx, ref); err != nil {
-			return fmt.Errorf("cannot recreate %s: %w", ref, err)
-		}
-	}
 	adopting := false
 	if existing != nil {
 		check := e.client.Existing(&e.values.Observed.State, ref, req.Resource, existing)
@@ -189,6 +184,11 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 	}
 	if req.Live, err = e.takeOver(ctx, ref, req, existing); err != nil {
 		return err
+	}
+	if req.Live == nil {
+		if err := e.checkRecreation(ctx, ref); err != nil {
+			return fmt.Errorf("cannot recreate %s: %w", ref, err)
+		}
 	}
 	if req.Live != nil && e.values.Observed.LostOwnerReference(req.Live) {
 		req.Object = withoutOwner(req.Object, req.Owner) // The garbage collector would remove the reference again.
