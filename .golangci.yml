@@ -143,9 +143,7 @@ linters:
           files: ["**/internal/**", "!**/internal/{migration,query,preview,engine/selectioncache,composer,function}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/function, desc: function is above this folder}]
         engine:
-          list-mode: lax
-          files: ["**/internal/**", "!**/internal/{kube/leader,query,preview,engine}/**", "!$test"]
-          allow: [github.com/crosswatch-io/crosswatch/internal/engine/history$]
+          files: ["**/internal/**", "!**/internal/{query,preview,engine}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine, desc: this folder does not depend on watches}]
         xpkg:
           files: ["**/internal/**", "!**/internal/{migration,preview,xpkg}/**", "!$test"]
@@ -160,8 +158,8 @@ linters:
             - {pkg: github.com/crosswatch-io/crosswatch/internal/kube/apply, desc: this folder does not write objects}
             - {pkg: github.com/crosswatch-io/crosswatch/internal/kube/patch, desc: this folder does not write objects}
         history:
-          files: ["**/internal/**", "!**/internal/{query,composer,function,kube/apply,engine/history}/**", "!$test"]
-          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine/history, desc: this folder records no history}]
+          files: ["**/internal/**", "!**/internal/{query,composer,function,kube/apply,history}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/history, desc: this folder records no history}]
         xr:
           files: ["**/internal/**", "!**/internal/{migration,query,preview,rollout,composer,protection,function,engine,kube,xr}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xr, desc: xr is above this folder}]

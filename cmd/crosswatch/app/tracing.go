@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine/history/tracing"
+	"github.com/crosswatch-io/crosswatch/internal/history/tracing"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 )
 

@@ -4,6 +4,7 @@
 package leader
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"net/http/httptest"
@@ -16,7 +17,6 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
@@ -45,6 +45,13 @@ func TestFenceClosesBeforeLeaseExpiresAndStaysClosed(t *testing.T) {
 	}
 }
 
+// validCaches is a CacheMonitor that never invalidates the caches.
+type validCaches struct{}
+
+func (validCaches) CheckVersion(_, _, _ string)                 {}
+func (validCaches) Relist(context.Context, time.Duration) error { return nil }
+func (validCaches) Err() error                                  { return nil }
+
 func TestFenceClosesWhenLeaderSeesAnotherHolder(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -52,8 +59,8 @@ func TestFenceClosesWhenLeaderSeesAnotherHolder(t *testing.T) {
 	}))
 	defer server.Close()
 	fence := NewFence(DefaultTiming())
-	monitor, ctx := store.NewMonitor(t.Context())
-	lock, err := NewLock(&rest.Config{Host: server.URL}, lockConfig(monitor, fence))
+	ctx := t.Context()
+	lock, err := NewLock(&rest.Config{Host: server.URL}, lockConfig(validCaches{}, fence))
 	if err != nil {
 		t.Fatal(err)
 	}

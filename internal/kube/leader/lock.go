@@ -17,7 +17,6 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/utils/ptr"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
@@ -48,6 +47,16 @@ func DefaultTiming() Timing {
 	return Timing{LeaseDuration: 50 * time.Second, RenewDeadline: 40 * time.Second, RetryPeriod: time.Second}
 }
 
+// A CacheMonitor decides whether the caches of this process can be trusted.
+type CacheMonitor interface {
+	// CheckVersion invalidates the caches if the subject's resource version has decreased.
+	CheckVersion(subject, observed, current string)
+	// Relist waits until all caches have caught up, and invalidates them after the timeout.
+	Relist(ctx context.Context, timeout time.Duration) error
+	// Err returns an error once the caches are invalid.
+	Err() error
+}
+
 // LockConfig configures a leader election lock. All fields except QueryAddress are required.
 type LockConfig struct {
 	// Namespace and Name identify the Lease.
@@ -59,7 +68,7 @@ type LockConfig struct {
 	// QueryAddress is the host:port to which other replicas forward queries while this one leads.
 	QueryAddress string
 	Timing       Timing
-	Monitor      *store.Monitor
+	Monitor      CacheMonitor
 	Fence        *Fence
 }
 
@@ -107,7 +116,7 @@ type monitoredLeases struct {
 	queryAddress string
 
 	identity string
-	monitor  *store.Monitor
+	monitor  CacheMonitor
 	fence    *Fence
 	version  string // last observed resource version
 	attempts int    // calls to Get; each attempt to acquire the Lease makes one

@@ -18,11 +18,10 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 )
 
-func lockConfig(monitor *store.Monitor, fence *Fence) LockConfig {
+func lockConfig(monitor CacheMonitor, fence *Fence) LockConfig {
 	return LockConfig{
 		Namespace: "crossplane-system", Name: shard.Default.LeaseName(), Identity: "leader", Shard: shard.Default,
 		Timing: DefaultTiming(), Monitor: monitor, Fence: fence,
