@@ -8,16 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
-	"slices"
-	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/util/jsonpath"
-
-	"github.com/crosswatch-io/crosswatch/internal/kube/jsonhash"
 )
 
 // A Filter selects which changes to an object trigger a reconcile. Label changes always do, because
@@ -26,7 +21,7 @@ import (
 type Filter struct {
 	// mu guards the paths, because evaluating a JSONPath mutates it.
 	mu      sync.Mutex
-	reactTo []*jsonpath.JSONPath
+	reactTo [][]step
 	ignore  []mask
 }
 
@@ -69,8 +64,10 @@ func (f *Filter) filter(object map[string]any) any {
 	if f == nil {
 		return object
 	}
-	if metadata, ok := object["metadata"].(map[string]any); ok {
-		delete(metadata, "generation") // also incremented by ignored changes
+	if metadata, ok := object["metadata"].(map[string]any); ok && len(f.reactTo) == 0 {
+		// Ignored changes also update these fields.
+		delete(metadata, "generation")
+		delete(metadata, "managedFields")
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -109,114 +106,32 @@ func unversioned(object map[string]any) map[string]any {
 
 // mask removes one field from every object that a path matches.
 type mask struct {
-	parents *jsonpath.JSONPath
+	parents []step
 	field   string
 }
 
 func newMask(path string) (mask, error) {
-	nodes, err := nodesOf(path)
+	steps, err := parse(path)
 	if err != nil {
 		return mask{}, err
 	}
-	if len(nodes) == 0 {
+	if len(steps) == 0 {
 		return mask{}, errNoField
 	}
-	last, ok := nodes[len(nodes)-1].(*jsonpath.FieldNode)
+	last, ok := steps[len(steps)-1].node.(*jsonpath.FieldNode)
 	if !ok {
 		return mask{}, errNoField
 	}
-	// A parsed JSONPath cannot be split, so find the parent path as the longest prefix with one
-	// node fewer.
-	for end := len(path) - 1; end >= 0; end-- {
-		if before, err := nodesOf(path[:end]); err == nil && len(before) == len(nodes)-1 {
-			parents, err := parse(path[:end])
-			return mask{parents: parents, field: last.Value}, err
-		}
-	}
-	return mask{}, errNoField
+	return mask{parents: steps[:len(steps)-1], field: last.Value}, nil
 }
 
 var errNoField = errors.New("it must end with the name of a field")
-
-func nodesOf(path string) ([]jsonpath.Node, error) {
-	parsed, err := jsonpath.Parse(path, "{"+path+"}")
-	if err != nil {
-		return nil, err
-	}
-	if len(parsed.Root.Nodes) != 1 {
-		return nil, errNoField
-	}
-	list, ok := parsed.Root.Nodes[0].(*jsonpath.ListNode)
-	if !ok {
-		return nil, errNoField
-	}
-	return list.Nodes, nil
-}
-
-// dottedKey matches a bracketed key with an unescaped dot, which client-go parses as nested fields.
-var dottedKey = regexp.MustCompile(`\[['"](?:[^'"\\.]|\\.)*\.`)
-
-func parse(path string) (*jsonpath.JSONPath, error) {
-	if path != "" && !strings.HasPrefix(path, ".") {
-		return nil, errors.New("it must begin with a dot, like .status.phase")
-	}
-	if dottedKey.MatchString(path) {
-		return nil, errors.New(`a dot that is part of a name must follow a backslash: .metadata.annotations.example\.org/a`)
-	}
-	if strings.Count(path, "..") > 1 {
-		return nil, errors.New("it must not use recursive descent (..) more than once")
-	}
-	if nodes, err := nodesOf(path); err == nil && slices.ContainsFunc(nodes, isUnion) {
-		return nil, errors.New("it must not contain a union: use a separate path for each field or item")
-	}
-	parsed := jsonpath.New(path).AllowMissingKeys(true)
-	return parsed, parsed.Parse("{" + path + "}")
-}
-
-// isUnion reports whether the node contains a union, which can match the same value many times.
-func isUnion(node jsonpath.Node) bool {
-	switch node := node.(type) {
-	case *jsonpath.UnionNode:
-		return true
-	case *jsonpath.ListNode:
-		return slices.ContainsFunc(node.Nodes, isUnion)
-	case *jsonpath.FilterNode:
-		return isUnion(node.Left) || isUnion(node.Right)
-	}
-	return false
-}
-
-// find returns the values at the path, in no particular order.
-func find(path *jsonpath.JSONPath, in any) ([]any, error) {
-	results, err := path.FindResults(in)
-	if err != nil {
-		return nil, err
-	}
-	var found []any
-	for _, values := range results {
-		for _, value := range values {
-			if value.IsValid() && value.CanInterface() {
-				found = append(found, value.Interface())
-			}
-		}
-	}
-	return found, nil
-}
-
-// digest returns an order-independent hash of the values.
-func digest(found []any) uint64 {
-	sum := uint64(len(found))
-	for _, value := range found {
-		sum += jsonhash.Append(jsonhash.EmptyList, jsonhash.Of(value))
-	}
-	return sum
-}
 
 // apply modifies the object in place.
 func (m mask) apply(object map[string]any) {
 	parents, _ := find(m.parents, object) // on error there is nothing to remove
 	for _, parent := range parents {
-		if fields, ok := parent.(map[string]any); ok {
+		if fields, ok := parent.value.(map[string]any); ok {
 			delete(fields, m.field)
 		}
 	}
