@@ -342,17 +342,21 @@ func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Pol
 	}
 	old, current := event.Objects()
 	isUpdate := old != nil && current != nil
-	if isUpdate && !policy.Differ(old, current) {
-		return false
+	matched := false
+	for _, group := range c.groupByPolicy(gvk, policy, event.Latest().Key(), dependents) {
+		if isUpdate && !group.policy.Differ(old, current) {
+			continue
+		}
+		if c.onDependencyChange != nil {
+			c.onDependencyChange(group.xrs, group.policy, old, current)
+		}
+		cause := c.causeOf(gvk, old, current)
+		cause.minInterval = group.policy.MinInterval
+		cause.forOwner = c.classifyComposed(event)
+		c.trigger(cause, group.xrs...)
+		matched = true
 	}
-	if c.onDependencyChange != nil {
-		c.onDependencyChange(dependents, policy, old, current)
-	}
-	cause := c.causeOf(gvk, old, current)
-	cause.minInterval = policy.MinInterval
-	cause.forOwner = c.classifyComposed(event)
-	c.trigger(cause, dependents...)
-	return true
+	return matched
 }
 
 // Informer returns the XR informer, or nil if it does not currently receive updates.

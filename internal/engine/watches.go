@@ -54,7 +54,9 @@ func (s subscriber) OnFailed(gvk schema.GroupVersionKind, waiting sets.Set[types
 // SetPolicies replaces the WatchPolicies. It relists the kinds whose policy changed and retries the
 // reconciles that were forbidden.
 func (e *Engine) SetPolicies(p *store.Policies) {
+	previous := e.watches.Policies()
 	e.watches.SetPolicies(p)
+	e.enqueueFiltered(previous, p)
 	e.retryForbidden()
 }
 

@@ -22,6 +22,8 @@ type Kind struct {
 	Namespaced bool
 	// Listable and Watchable are true if the kind supports the list and watch verbs.
 	Listable, Watchable bool
+	// Composite is true for a kind of XR or claim, regardless of which shard reconciles it.
+	Composite bool
 }
 
 // Discovery is the subset of the discovery client that this package uses.
@@ -47,6 +49,7 @@ func Resolve(ctx context.Context, d Discovery, gvk schema.GroupVersionKind) (Kin
 			Namespaced: r.Namespaced,
 			Listable:   slices.Contains(r.Verbs, "list"),
 			Watchable:  slices.Contains(r.Verbs, "watch"),
+			Composite:  slices.Contains(r.Categories, "composite") || slices.Contains(r.Categories, "claim"),
 		}, nil
 	}
 	return Kind{}, apierrors.NewNotFound(schema.GroupResource{Group: gvk.Group, Resource: gvk.Kind}, gvk.Version)

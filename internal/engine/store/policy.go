@@ -77,6 +77,9 @@ func (p *Policy) Differ(a, b *unstructured.Unstructured) bool {
 	return !reflect.DeepEqual(p.Changes.Relevant(a), p.Changes.Relevant(b))
 }
 
+// Filters reports whether the policy drops or delays any change.
+func (p *Policy) Filters() bool { return p.Changes != nil || p.MinInterval > 0 }
+
 // DefaultCacheBytes is the default for Policy.CacheBytes.
 const DefaultCacheBytes = 16 << 20
 
@@ -157,5 +160,5 @@ func Default(kind schema.GroupKind) *Policy {
 }
 
 // XRPolicy returns the policy for XR kinds, which are cached in full because every reconcile reads
-// them.
+// them. The engine applies the filters of their WatchPolicy separately for each dependent.
 func XRPolicy() *Policy { return fullPolicy }

@@ -81,7 +81,7 @@ func (m *Manager) Usage(policy string) map[schema.GroupVersionKind]store.Usage {
 	informers := map[schema.GroupVersionKind]*store.Informer{}
 	m.mu.Lock()
 	for gvk, w := range m.watches {
-		if w.live && w.informer.Policy().Name == policy {
+		if w.live && m.appliedPolicy(w.informer).Name == policy {
 			informers[gvk] = w.informer
 		}
 	}
@@ -91,6 +91,15 @@ func (m *Manager) Usage(policy string) map[schema.GroupVersionKind]store.Usage {
 		out[gvk] = informer.Usage()
 	}
 	return out
+}
+
+// appliedPolicy returns the policy that configures the informer or, for an XR kind, filters its events.
+func (m *Manager) appliedPolicy(informer *store.Informer) *store.Policy {
+	configured := m.Policies().Of(informer.Kind().GVK.GroupKind())
+	if informer.Policy() == store.XRPolicy() && configured.Filters() {
+		return configured
+	}
+	return informer.Policy()
 }
 
 // Snapshot is the state of a kind's cache at one moment. Reading through it records no dependency.

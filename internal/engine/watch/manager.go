@@ -162,7 +162,7 @@ func (m *Manager) StartWatches(s Subscriber, referenced []schema.GroupVersionKin
 func (m *Manager) SetPolicies(p *store.Policies) {
 	m.policies.Store(p)
 	m.policiesOnce.Do(func() { close(m.policiesLoaded) })
-	m.recheck(func(w *watch) bool { return w.live && w.informer.Policy() != m.policyLocked(w.gvk) })
+	m.recheck(func(w *watch) bool { return w.live && w.informer.Policy() != m.policyLocked(w.informer.Kind()) })
 }
 
 // Policies returns the argument of the last SetPolicies.
@@ -187,20 +187,23 @@ func (m *Manager) ensureWatchLocked(gvk schema.GroupVersionKind, s Subscriber) *
 	return w
 }
 
-// policyLocked returns the kind's effective policy. m.mu must be held.
-func (m *Manager) policyLocked(gvk schema.GroupVersionKind) *store.Policy {
+// policyLocked returns the policy for the kind's informer. m.mu must be held.
+func (m *Manager) policyLocked(kind store.Kind) *store.Policy {
+	if kind.Composite {
+		return store.XRPolicy()
+	}
 	for s := range m.subscribers {
-		if s.Kind() == gvk {
+		if s.Kind() == kind.GVK {
 			return store.XRPolicy()
 		}
 	}
-	return m.policies.Load().Of(gvk.GroupKind())
+	return m.policies.Load().Of(kind.GVK.GroupKind())
 }
 
-func (m *Manager) policy(gvk schema.GroupVersionKind) *store.Policy {
+func (m *Manager) policy(kind store.Kind) *store.Policy {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.policyLocked(gvk)
+	return m.policyLocked(kind)
 }
 
 // KindChanged handles the creation, update or deletion of a CRD. Unreadable watches in its API

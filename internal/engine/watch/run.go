@@ -106,7 +106,7 @@ func (m *Manager) runInformer(ctx context.Context, w *watch, kind store.Kind) er
 	w.crdEventsChecked.Store(events)
 
 	h := &informerHandler{watch: w, ch: make(chan error, 1)}
-	policy := m.policy(w.gvk)
+	policy := m.policy(kind)
 	w.policy.Store(policy)
 	clients := m.clients
 	clients.Log = w.log
@@ -131,7 +131,7 @@ func (m *Manager) runInformer(ctx context.Context, w *watch, kind store.Kind) er
 		w.requestRecheck()
 	}
 	m.activate(w, informer, crd)
-	if m.policy(w.gvk) != informer.Policy() {
+	if m.policy(kind) != informer.Policy() {
 		return errReplaced // the policy changed during the initial sync
 	}
 	return m.monitor(ctx, w, informer, h.ch)

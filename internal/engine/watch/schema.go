@@ -76,7 +76,7 @@ func (m *Manager) isObsolete(ctx context.Context, w *watch, informer *store.Info
 		return true // Only discovery can show that a kind without a CRD is gone.
 	}
 	kindChanged := err == nil && kind != informer.Kind()
-	return kindChanged || m.policy(w.gvk) != informer.Policy()
+	return kindChanged || m.policy(informer.Kind()) != informer.Policy()
 }
 
 // notifyCRDEvent makes the watch's goroutine check the CRD's revision.

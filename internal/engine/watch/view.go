@@ -50,7 +50,7 @@ func (v *View) Close() {
 // Informer returns a synced informer of the kind, or an *apierror.WatchError.
 func (v *View) Informer(gvk schema.GroupVersionKind) (*store.Informer, error) {
 	// A shared informer with another policy is about to be replaced, and may omit objects.
-	if shared := v.manager.Snapshot(gvk); shared.Live && shared.Informer.Policy() == v.manager.policy(gvk) {
+	if shared := v.manager.Snapshot(gvk); shared.Live && shared.Informer.Policy() == v.manager.policy(shared.Informer.Kind()) {
 		return shared.Informer, nil
 	}
 	v.mu.Lock()
@@ -89,7 +89,7 @@ func (v *View) AddEmptyKind(kind store.Kind) {
 		// A stopped informer sends no request, and can still be read.
 		stopped, cancel := context.WithCancel(v.ctx)
 		cancel()
-		informer, err := store.Start(stopped, v.manager.clients, kind, v.manager.policy(kind.GVK), make(firstFailure), v.manager.timing)
+		informer, err := store.Start(stopped, v.manager.clients, kind, v.manager.policy(kind), make(firstFailure), v.manager.timing)
 		if err == nil {
 			informer.Stop()
 		}
@@ -129,7 +129,7 @@ func (v *View) start(gvk schema.GroupVersionKind) (*store.Informer, error) {
 	failed := make(firstFailure, 1)
 	clients := m.clients
 	clients.Monitor = nil
-	informer, err := store.Start(v.ctx, clients, kind, m.policy(gvk), failed, m.timing)
+	informer, err := store.Start(v.ctx, clients, kind, m.policy(kind), failed, m.timing)
 	if err != nil {
 		return nil, err
 	}

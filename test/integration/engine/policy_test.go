@@ -7,6 +7,7 @@ package engine_test
 
 import (
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -236,7 +238,7 @@ func TestNamespacedXRRequiresSecretsOnlyInOwnNamespace(t *testing.T) {
 	}
 }
 
-func TestPolicyDoesNotApplyToXRKinds(t *testing.T) {
+func TestSelectorDoesNotApplyToXRKinds(t *testing.T) {
 	fx := newFixture(t, admin)
 	ns := fx.namespace()
 	fx.setPolicy(&store.Policy{Name: "narrow", Mode: store.Full, Selection: store.Selection{Fields: map[string]string{"metadata.name": "other"}}})
@@ -248,6 +250,38 @@ func TestPolicyDoesNotApplyToXRKinds(t *testing.T) {
 	}
 	fx.start("second", configMaps) // its XRs are ConfigMaps
 	fx.expect(types.NamespacedName{Namespace: ns, Name: "xr"})
+}
+
+// This engine has no controller for the XR kind, as when another shard owns it.
+func TestFilterExemptsTheParentOfAnotherShardsXR(t *testing.T) {
+	fx := newFixture(t, admin)
+	crd := newCRD("Remote", apiextensionsv1.ClusterScoped, "v1")
+	crd.Spec.Names.Categories = []string{"composite"}
+	must(t, fx.client.Create(t.Context(), crd))
+	defer fx.uninstall(crd)
+	kind := kindOf(crd, "v1")
+	child := fx.createWithRetry(kind, "", "child")
+	changes, err := changefilter.New(nil, []string{".data"})
+	must(t, err)
+	policy := &store.Policy{Mode: store.Projected, Changes: changes}
+	fx.engine.SetPolicies(store.NewPolicies([]store.Rule{{Group: kind.Group, Kind: kind.Kind, Policy: policy}}))
+
+	c := fx.start("parents", secrets)
+	ref := named(kind, "", "child")
+	parent, reader := someXR, otherXR
+	fx.reconcile(c, parent, []dependency.Reference{ref}, requires(ref))
+	fx.reconcile(c, reader, nil, requires(ref))
+	fx.waitIdle(c)
+
+	fx.write(child, "beat", "1")
+	var reconciled []types.NamespacedName
+	fx.eventually(func() bool {
+		reconciled = append(reconciled, fx.flush(c, marker)...)
+		return slices.Contains(reconciled, parent)
+	}, func() string { return "the heartbeat did not enqueue the parent" })
+	if slices.Contains(slices.Concat(reconciled, fx.flush(c, marker)), reader) {
+		t.Error("the heartbeat enqueued an XR that only requires the object")
+	}
 }
 
 func TestPolicyChangeRetriesForbiddenXR(t *testing.T) {
