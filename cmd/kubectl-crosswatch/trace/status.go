@@ -13,6 +13,7 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -81,8 +82,26 @@ func (n *node) status() string {
 	case first.Type != "" && !failing(second):
 		return second.Reason
 	default:
-		return formatStatus(second.Reason, second.Message)
+		return n.explainReadiness(second)
 	}
+}
+
+// explainReadiness describes the Ready condition. For an unready XR or claim, it starts with the
+// False conditions of its functions, because a function cannot set the message of Ready.
+func (n *node) explainReadiness(ready commonv1.Condition) string {
+	var causes []string
+	isComposite := n.hasPipeline() || n.field("spec", "resourceRef", "name") != ""
+	if isComposite && failing(ready) {
+		for _, c := range xr.New(n.Object, false).Conditions() {
+			if c.Status == corev1.ConditionFalse && !commonv1.IsSystemConditionType(c.Type) {
+				causes = append(causes, formatStatus(cmp.Or(c.Reason, c.Type), c.Message))
+			}
+		}
+	}
+	if len(causes) == 0 || ready.Message != identity.MessageMarkedUnready {
+		causes = append(causes, formatStatus(ready.Reason, ready.Message))
+	}
+	return strings.Join(causes, "; ")
 }
 
 // formatStatus does not shorten the message, because the cause can be anywhere in it: wrapped

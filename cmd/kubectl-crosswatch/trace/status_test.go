@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 )
 
 func TestStatusShowsTheCause(t *testing.T) {
@@ -23,10 +25,16 @@ func TestStatusShowsTheCause(t *testing.T) {
 		unhealthy   = condition("Healthy", "False", "Failed", "db: denied")
 		pending     = condition("Healthy", "Unknown", "Progressing", "db is updating")
 		reconciling = condition("Reconciling", "True", "Progressing", "db is updating")
+		marked      = condition("Ready", "False", "Creating", identity.MessageMarkedUnready)
+		full        = condition("Scheduled", "False", "InsufficientCapacity", "0 of 2 placed")
+		valid       = condition("Valid", "True", "Checked", "")
+		composite   = map[string]any{"crossplane": map[string]any{"compositionRef": map[string]any{"name": "a"}}}
+		claim       = map[string]any{"resourceRef": map[string]any{"name": "a"}}
 		stalled     = condition("Stalled", "True", "InvalidChart", "no such version")
 	)
 	for name, tc := range map[string]struct {
 		conditions []any
+		spec       map[string]any
 		deleting   bool
 		want       string
 	}{
@@ -41,8 +49,15 @@ func TestStatusShowsTheCause(t *testing.T) {
 		"creating":              {conditions: []any{synced, creating, pending, reconciling}, want: "Creating: waiting for db"},
 		"deleting":              {conditions: []any{synced, creating, reconciling}, deleting: true, want: "Deleting"},
 		"failed deletion":       {conditions: []any{failed}, deleting: true, want: "Deleting: ReconcileError: " + long},
+
+		"function's reason":      {spec: composite, conditions: []any{valid, full, synced, marked, pending}, want: "InsufficientCapacity: 0 of 2 placed"},
+		"two reasons of a claim": {spec: claim, conditions: []any{full, synced, creating}, want: "InsufficientCapacity: 0 of 2 placed; Creating: waiting for db"},
+		"no function's reason":   {spec: composite, conditions: []any{valid, synced, marked}, want: "Creating: " + identity.MessageMarkedUnready},
+		"failed pipeline":        {spec: composite, conditions: []any{full, failed, marked}, want: "ReconcileError: " + long},
+		"ready despite a reason": {spec: composite, conditions: []any{full, synced, ready}, want: "Available"},
+		"not an XR":              {conditions: []any{full, synced, creating}, want: "Creating: waiting for db"},
 	} {
-		object := map[string]any{"status": map[string]any{"conditions": tc.conditions}}
+		object := map[string]any{"spec": tc.spec, "status": map[string]any{"conditions": tc.conditions}}
 		if tc.deleting {
 			object["metadata"] = map[string]any{"deletionTimestamp": "2026-01-01T00:00:00Z"}
 		}

@@ -9,12 +9,15 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 )
 
+// MessageMarkedUnready is the message of a Ready condition that a function set to False.
+const MessageMarkedUnready = "The pipeline marked the XR as not ready."
+
 // ReadyCondition returns the Ready condition of an XR whose pipeline completed. explicit is
 // Status.Ready. unready names the unready resources, and is empty if there are none.
 func ReadyCondition(explicit *bool, unready string) commonv1.Condition {
 	switch {
 	case explicit != nil && !*explicit:
-		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "The pipeline marked the XR as not ready.")
+		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, MessageMarkedUnready)
 	case explicit == nil && unready != "":
 		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "Unready resources: "+unready)
 	}
