@@ -28,14 +28,14 @@ type AddressVerdict struct {
 	// Refused lists the changes that forbid the update.
 	Refused []Change
 	// Ignored lists the parts that the apply must leave out: those that are desired as empty, and an
-	// external name that another field manager wrote.
+	// external name that would replace a cloud's ID.
 	Ignored []Change
 }
 
 // CheckAddress returns the verdict for a protected object. It is zero unless that is an MR.
 func (u Update) CheckAddress(defaults model.ConfigDefaults) (v AddressVerdict) {
 	for _, c := range u.AddressChanges(defaults) {
-		if c.AddressPart == protection.ExternalName && !u.pipelineChoseName() {
+		if c.AddressPart == protection.ExternalName && u.mayHaveCloudID() {
 			v.Ignored = append(v.Ignored, c)
 		} else {
 			v.Refused = append(v.Refused, c)
@@ -98,6 +98,12 @@ func (u Update) removes(part *protection.AddressPart) bool {
 		composed := composedServerSide || composedClientSide
 		return composed && e.Owns(part.Path...)
 	})
+}
+
+// mayHaveCloudID reports whether a provider may have replaced the pipeline's external name with the
+// ID of the same resource. The object's own name is no such ID, but the default of providers.
+func (u Update) mayHaveCloudID() bool {
+	return ExternalNameOf(u.Live) != u.Live.GetName() && !u.pipelineChoseName()
 }
 
 // pipelineChoseName relies on the API server, which takes a field from all its managers when a

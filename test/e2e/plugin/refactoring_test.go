@@ -401,7 +401,7 @@ func TestDiffWarnsOfForgottenMovesAndChangedExternalNames(t *testing.T) {
 		r.expect("diff -f -", code, want)
 	}
 	diff(movetest.Database("data"), cli.ExitDestructive, v1.AnnotationMoved+`: '{"db":"data","db-password":"data-password"}'`)
-	diff(movetest.Bucket("db", "other")+movetest.Password("db-password"), cli.ExitOK, `keeps the external name "`+env.ExternalName+`"`)
+	diff(movetest.Bucket("db", "other")+movetest.Password("db-password"), cli.ExitFailure, `to "other", which would abandon`)
 	diff(strings.Replace(movetest.Database("db"), "north", "south", 1), cli.ExitFailure, `from "north" to "south", which would abandon`)
 	env.ExpectKept("db")
 }

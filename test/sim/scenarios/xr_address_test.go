@@ -111,3 +111,25 @@ func TestExternalNameThatWasOmittedStillBelongsToThePipeline(t *testing.T) {
 		env.WaitSyncError(x, `from "db" to "other"`)
 	})
 }
+
+func TestNewNameForADefaultedExternalNameMovesNoLogin(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := holdtest.NewAccess(t, framework.AppKind)
+		resources := func(db, owner string) map[string]any {
+			return map[string]any{
+				"db":    env.Provider.Manifest(buckettest.BucketKind, "db", db, nil),
+				"owner": env.Login(buckettest.LoginKind, owner),
+			}
+		}
+		x := env.StartWithLogins(resources("", "owner"), "owner")
+
+		env.Desire(x, resources("prod-db", "prod-owner"))
+		env.WaitSyncError(x, `from "db" to "prod-db"`)
+		env.ExpectExternalName(x, env.Managed("owner"), "owner")
+		env.ExpectAccess("owner")
+
+		env.Desire(x, resources("", "owner"))
+		env.WaitHealthy(x)
+		env.ExpectAccess("owner")
+	})
+}
