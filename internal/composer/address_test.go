@@ -111,3 +111,26 @@ func TestMessagesShowNamesThatConnectionDetailsRepeatButNoPassword(t *testing.T)
 	}
 	contains(t, results[0].Message, `"team/orders-owner-new" instead of "team/orders-owner-old"`)
 }
+
+func TestChangedExternalNameShowsTheObjectButNoPassword(t *testing.T) {
+	f := newFixture(t, v1.ScopeNamespaced, "make")
+	const user, password = "orders-owner", "hunter2hunter2"
+	desire := func(externalName string) {
+		role := thing(user, object{"forProvider": object{"size": "small"}, "writeConnectionSecretToRef": object{"name": "login"}})
+		(&unstructured.Unstructured{Object: role}).SetAnnotations(map[string]string{v1.AnnotationExternalName: externalName})
+		f.desires("make", map[string]object{"role": role})
+	}
+	stored := &unstructured.Unstructured{Object: object{"apiVersion": "v1", "kind": "Secret", "metadata": object{"name": "login", "namespace": namespace}}}
+	f.Edit(secrets, stored, "provider", func(o object) {
+		o["data"] = object{"username": base64.StdEncoding.EncodeToString([]byte(user)), "password": base64.StdEncoding.EncodeToString([]byte(password))}
+	})
+	desire(user)
+	mustCompose(t, f)
+
+	desire(password)
+	abandoned := mustCompose(t, f).Abandoned
+	if len(abandoned) != 1 {
+		t.Fatalf("got the messages %q, want one", abandoned)
+	}
+	contains(t, abandoned[0], `"team/orders-owner" changes from "orders-owner" to "[redacted]"`)
+}

@@ -144,9 +144,7 @@ func (e *executor) recordGuards(t *task) {
 	old := guard.ExternalNameOf(before)
 	now := cmp.Or(guard.ExternalNameOf(t.stored), t.stored.GetName())
 	if old != "" && old != now && protection.IsManaged(before) {
-		out.Abandoned = append(out.Abandoned, e.values.Desired.Pipeline.Secrets.Text(fmt.Sprintf(
-			"resource %q: the external name of %s changes from %q to %q, which abandons the external resource and its data: revert the change to go on using them",
-			res.Name, res.Ref, old, now)))
+		out.Abandoned = append(out.Abandoned, guard.Abandonment(e.values, res, old, now))
 	}
 	if e.values.Job.IsPreview() {
 		out.Notes = append(out.Notes, notesOf(t)...)

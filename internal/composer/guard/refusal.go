@@ -33,8 +33,7 @@ func Refuse(refusals []error) error {
 
 // Refusal describes the refused changes of one resource. Its message is redacted.
 func Refusal(v *model.Values, res *model.Resource, changes []Change) error {
-	// A desired value may come from a Secret, but connection details often repeat public ones.
-	public := append(v.PublicNames(), fmt.Sprint(v.Job.XR.Object["spec"]))
+	public := publicTexts(v)
 	secrets := v.Desired.Pipeline.Secrets
 	command := confirmation(model.KubectlTarget(res.Ref), changes)
 	clauses := make([]string, len(changes))
@@ -50,6 +49,19 @@ func Refusal(v *model.Values, res *model.Resource, changes []Change) error {
 	}
 	return redact.SafeError(fmt.Sprintf("%s %s %s, which would abandon its data: revert the change, or confirm it with `kubectl %s`",
 		xr.RefusalPrefix(secrets.TextExcept(res.Name, public...), changes[0].Name), res.Ref, strings.Join(clauses, " and "), command))
+}
+
+// Abandonment describes an applied change of an external name. The message is redacted.
+func Abandonment(v *model.Values, res *model.Resource, from, to string) string {
+	message := fmt.Sprintf("resource %q: the external name of %s changes from %q to %q, "+
+		"which abandons the external resource and its data: revert the change to go on using them", res.Name, res.Ref, from, to)
+	return v.Desired.Pipeline.Secrets.TextExcept(message, publicTexts(v)...)
+}
+
+// publicTexts returns the texts that a message about an address may quote. A desired value may come
+// from a Secret, but connection details often repeat public ones.
+func publicTexts(v *model.Values) []string {
+	return append(v.PublicNames(), fmt.Sprint(v.Job.XR.Object["spec"]))
 }
 
 // confirmation returns the kubectl arguments that make all changes in one write, so that the

@@ -177,8 +177,8 @@ func TestChangedExternalNameOfAnExemptResourceRecordsAWarning(t *testing.T) {
 		env.Release(movetest.Bucket("db", "other")+movetest.Password("db-password"), "")
 		env.Eventually("the warning", func() (bool, string) {
 			events := strings.Join(env.EventsFor(env.XR), "\n")
-			// The former name is redacted, because the connection details contain it.
-			return strings.Contains(events, `Warning ExternalNameChanged: resource "db"`) && strings.Contains(events, `to "other"`), events
+			names := env.Bucket.GetName() + `" changes from "` + env.ExternalName + `" to "other"` // The connection details repeat the name.
+			return strings.Contains(events, `Warning ExternalNameChanged: resource "db"`) && strings.Contains(events, names), events
 		})
 	})
 }
