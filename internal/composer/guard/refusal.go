@@ -47,8 +47,23 @@ func Refusal(v *model.Values, res *model.Resource, changes []Change) error {
 			clauses[i] = "its " + c.Name + " " + clauses[i]
 		}
 	}
-	return redact.SafeError(fmt.Sprintf("%s %s %s, which would abandon its data: revert the change, or confirm it with `kubectl %s`",
-		xr.RefusalPrefix(secrets.TextExcept(res.Name, public...), changes[0].Name), res.Ref, strings.Join(clauses, " and "), command))
+	return redact.SafeError(fmt.Sprintf("%s %s %s, which would abandon its data: %s",
+		xr.RefusalPrefix(secrets.TextExcept(res.Name, public...), changes[0].Name), res.Ref, strings.Join(clauses, " and "), remedy(changes, command)))
+}
+
+// remedy warns that the command cannot unblock a rollout: the stable revision still returns the old
+// address, which would be refused in turn. Only an edited external name stays without a refusal.
+func remedy(changes []Change, command string) string {
+	if changesOnlyName(changes) {
+		return "revert the change, or confirm it with `kubectl " + command + "`"
+	}
+	return "revert the change, or confirm it. Under a RolloutPolicy, use two releases, " +
+		`as in "Rename a ProviderConfig" in docs/composition/refactoring.md. ` +
+		"Otherwise, run `kubectl " + command + "`"
+}
+
+func changesOnlyName(changes []Change) bool {
+	return len(changes) == 1 && changes[0].AddressPart == protection.ExternalName
 }
 
 // Abandonment describes an applied change of an external name. The message is redacted.
@@ -67,7 +82,7 @@ func publicTexts(v *model.Values) []string {
 // confirmation returns the kubectl arguments that make all changes in one write, so that the
 // provider never sees a mixture of two addresses.
 func confirmation(target string, changes []Change) string {
-	if len(changes) == 1 && changes[0].AddressPart == protection.ExternalName {
+	if changesOnlyName(changes) {
 		return fmt.Sprintf("annotate %s --overwrite %s=%s", target, v1.AnnotationExternalName, shellQuote(changes[0].To))
 	}
 	patch := map[string]any{}

@@ -28,6 +28,7 @@ func TestFallbackToTheDefaultProviderConfigHaltsARolloutInItsPreview(t *testing.
 
 		env.Release(releasetest.DataLine)
 		env.ExpectUpdated(0, v1alpha1.ReasonTooManyFailures, `from "production" to "default"`)
+		env.ExpectUpdated(0, v1alpha1.ReasonTooManyFailures, `"Rename a ProviderConfig"`)
 	})
 }
 
@@ -67,7 +68,7 @@ func TestOmittedProviderConfigCountsAsTheDefaultOfItsCRD(t *testing.T) {
 		global = env.ManagedWith("global", "forProvider: {size: large}")
 		for _, spec := range []string{"{}", "providerConfigRef: {name: default}"} {
 			env.Desire(x, map[string]any{"local": env.ManagedWith("local", spec), "global": global})
-			env.WaitSyncError(x, `from "ProviderConfig" to "ClusterProviderConfig"`)
+			env.WaitSyncError(x, `from "ProviderConfig" to "ClusterProviderConfig"`, `"Rename a ProviderConfig"`)
 			env.Desire(x, map[string]any{"local": local, "global": global})
 			env.WaitSynced(x)
 		}
