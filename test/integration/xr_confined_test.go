@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -44,11 +45,22 @@ func loginOf(env *framework.Env, namespace, name string) *corev1.Secret {
 	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{"login-of": env.Namespace}}}
 }
 
+func waitForIncompleteInputs(env *framework.Env, xr *unstructured.Unstructured, cause string) {
+	env.T.Helper()
+	env.Eventually("the warning", func() (bool, string) {
+		events := strings.Join(env.EventsFor(xr), "\n")
+		return strings.Contains(events, "Warning InputsIncomplete") && strings.Contains(events, cause), events
+	})
+	if held := env.Condition(xr, "DeletionsHeld"); len(held) > 0 {
+		env.T.Errorf("got the condition %v, want only an event", held)
+	}
+}
+
 type warningLog struct{ texts []string }
 
 func (w *warningLog) HandleWarningHeader(_ int, _, text string) { w.texts = append(w.texts, text) }
 
-func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
+func TestSecretsOfOtherNamespacesAreWithheldAndDelayNoDeletion(t *testing.T) {
 	env := framework.Parallel(t)
 	other := framework.New(t).Namespace
 	server := env.ServeFunction("logins", copyLogins)
@@ -59,19 +71,16 @@ func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
 	env.Create(foreign)
 	xr := env.CreateXR(framework.AppKind, "tenant", nil)
 	copied := env.ConfigMap("own", nil, nil)
-	uid := env.WaitUID(copied)
+	env.WaitUID(copied)
 	env.WaitReady(xr)
 	if held := env.Condition(xr, "DeletionsHeld"); len(held) > 0 {
 		t.Errorf("the XR has a match, but reports %v", held)
 	}
 
 	env.Delete(own)
-	message := env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
-	env.Reconcile(xr)
-	if intact, state := env.Intact(copied, uid)(); !intact {
-		t.Errorf("the composed resource was deleted: %s", state)
-	}
-	seen := fmt.Sprint(message, env.EventsFor(xr), server.Requests(client.ObjectKeyFromObject(xr)))
+	env.Eventually("the deletion of the omitted resource", env.Gone(copied))
+	waitForIncompleteInputs(env, xr, "were withheld")
+	seen := fmt.Sprint(env.Field(xr, "status"), env.EventsFor(xr), server.Requests(client.ObjectKeyFromObject(xr)))
 	if strings.Contains(seen, foreign.Name) || strings.Contains(seen, other) || strings.Contains(seen, "requirableFrom") {
 		t.Errorf("the tenant sees another namespace, or is advised to open it: %s", seen)
 	}
@@ -83,10 +92,7 @@ func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
 	if len(warnings.texts) > 0 {
 		t.Errorf("deleting the withheld Secret warns: %q", warnings.texts)
 	}
-	env.Eventually("the deletion once nothing is withheld", env.Gone(copied))
 
-	env.Create(loginOf(env, other, "later"))
-	env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
 	env.Create(loginOf(env, env.Namespace, "own"))
 	env.WaitUID(copied)
 }
@@ -107,13 +113,29 @@ func TestMatchOfAnotherTenantDoesNotBlockADeletion(t *testing.T) {
 	env.Eventually("the deletion of the obsolete resource", env.Gone(obsolete))
 }
 
+func TestMatchOfAnotherTenantDoesNotBlockATeardown(t *testing.T) {
+	env := framework.Parallel(t)
+	env.ServeFunction("logins", copyLogins)
+	composition := installation.Composition(framework.AppKind, framework.Step(env.FunctionName("logins"), nil))
+	composition.Name = env.Namespace
+	composition.Spec.DeletionPolicy = v1.DeletionPipeline
+	env.Create(composition)
+	xr := env.Object(framework.AppKind, "tenant")
+	xr.Object["spec"] = framework.ComposedBy(composition.Name)
+	env.Create(xr)
+	env.WaitReady(xr)
+	env.Create(loginOf(env, framework.New(t).Namespace, "foreign"))
+	waitForIncompleteInputs(env, xr, "were withheld")
+
+	env.Delete(xr)
+	env.Eventually("the end of the teardown", env.Gone(xr))
+}
+
 func TestSecretNameWithoutNamespaceMatchesNothing(t *testing.T) {
 	env, _ := scenario.NewApp(t, "logins", copyLogins)
 	env.Create(loginOf(env, framework.New(t).Namespace, "login"))
 	xr := env.CreateXR(framework.AppKind, "tenant", map[string]any{"name": "login"})
-	if message := env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete"); !strings.Contains(message, "has a name but no namespace") {
-		t.Errorf("got the message %q, want the missing namespace", message)
-	}
+	waitForIncompleteInputs(env, xr, "has a name but no namespace")
 	env.WaitReady(xr)
 	if composed := env.ComposedConfigMaps(); len(composed) > 0 {
 		t.Errorf("the function received a Secret, and composed %v", composed)

@@ -148,7 +148,7 @@ func (p *planner) endsTeardown(deletions *model.Deletions) (ends bool) {
 		return false
 	}
 	nothingRemains := len(p.Apply) == 0 && len(p.Delete) == 0 && len(p.Observed.Controlled()) == 0
-	if nothingRemains && len(p.Desired.Pipeline.Withheld) == 0 {
+	if nothingRemains {
 		ends, deletions.EndDelayed = p.verify(&p.Memory.Deletions.GracePeriods, model.Irreversible{})
 	}
 	return ends

@@ -139,10 +139,6 @@ func (p *planner) incompleteFor(o *model.Observation) string {
 	if o.Restored && !p.Desired.Draft.IsReady() {
 		return "it was restored, and its pipeline may desire more resources once the present ones are ready"
 	}
-	// Partly withheld matches hold nothing: tenants commonly use the same labels.
-	if len(p.Desired.Pipeline.Withheld) > 0 {
-		return "matches of a requirement were withheld"
-	}
 	return ""
 }
 

@@ -185,7 +185,7 @@ func (p *planner) dependencies(secret *model.Resource) []dependency.Reference {
 // It waits until all resources are ready, because a pipeline with several stages may drop a
 // resource only when its replacement is.
 func (p *planner) endsReselection(deletions *model.Deletions) bool {
-	if !p.Job.XR.IsReselected() || len(deletions.Verdicts) > 0 || len(p.Desired.Pipeline.Withheld) > 0 {
+	if !p.Job.XR.IsReselected() || len(deletions.Verdicts) > 0 {
 		return false
 	}
 	isUnready := func(res *model.Resource) bool { return !res.Ready }

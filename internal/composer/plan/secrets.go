@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -61,6 +62,10 @@ func (p *planner) warnings() (warnings []pipeline.Result) {
 	if p.Job.Scope != v1.ScopeLegacyCluster && len(p.Desired.Pipeline.Desired.GetComposite().GetConnectionDetails()) > 0 {
 		warnings = append(warnings, pipeline.Warningf(ReasonUnpublished,
 			"the pipeline returned connection details, which are published for LegacyCluster XRs only: compose a Secret with them"))
+	}
+	// Withheld matches delay nothing, because any tenant can create one.
+	for _, note := range p.Desired.Pipeline.Withheld {
+		warnings = append(warnings, pipeline.Warningf(commonv1.ReasonInputsIncomplete, "%s", note))
 	}
 	return warnings
 }

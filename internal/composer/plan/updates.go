@@ -49,8 +49,6 @@ func (p *planner) decideUpdates(destructive []model.Overwrite) map[types.UID]err
 			verdicts[uid] = p.surroundings.Obstacle
 		case p.Job.IsPreview():
 			verdicts[uid] = nil
-		case len(p.Desired.Pipeline.Withheld) > 0: // The grace period starts once the pipeline has its input.
-			verdicts[uid] = model.ErrWaiting
 		default:
 			verdicts[uid] = model.ErrWaiting
 			waiting = append(waiting, uid)

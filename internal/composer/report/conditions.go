@@ -238,7 +238,7 @@ func heldCondition(previous []commonv1.Condition, v *model.Values) *commonv1.Con
 		return findCondition(previous, commonv1.TypeDeletionsHeld)
 	}
 	reason := hold.Reason(d.Decision)
-	messages := holdCauses(v)
+	messages := hold.Causes(d.Decision)
 	if d.EndDelayed != "" {
 		messages = append(messages, "The deletion of the XR waits because "+d.EndDelayed)
 	}
@@ -257,15 +257,6 @@ func heldCondition(previous []commonv1.Condition, v *model.Values) *commonv1.Con
 		return nil
 	}
 	return new(commonv1.True(commonv1.TypeDeletionsHeld, reason).WithMessage(event.Truncate(strings.Join(messages, ". "), MaxMessage)))
-}
-
-// holdCauses explains the holds that no confirmation ends. It reports withheld matches even if no
-// resource is undesired.
-func holdCauses(v *model.Values) (messages []string) {
-	if withheld := v.Desired.Pipeline.Withheld; len(withheld) > 0 {
-		messages = append(messages, "The XR deletes no composed resource while a function lacks its input: "+strings.Join(withheld, "; "))
-	}
-	return append(messages, hold.Causes(v.Plan.Deletions.Decision)...)
 }
 
 // claimMissingCondition returns the ClaimMissing condition, or nil. Such an XR is only reported,

@@ -13,6 +13,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -67,5 +68,5 @@ func Warnings(v *model.Values) []string {
 	if deletions == nil {
 		return warnings
 	}
-	return append(warnings, holdCauses(v)...)
+	return append(warnings, hold.Causes(deletions.Decision)...)
 }

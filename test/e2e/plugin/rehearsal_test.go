@@ -334,7 +334,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	})
 	c.eventually("wait", "--for=condition=Converged", "--timeout=20s", "dependencywatchstatus/cluster")
 	framework.Eventually(t, "the predicted changes", framework.Succeeds(func() error { return report.Verify(before, c.snapshot()) }))
-	c.checkPartlyWithheldMatchesHoldNothing()
+	c.checkWithheldMatchesHoldNothing()
 	c.checkStoredPolicyIsUsed()
 }
 
@@ -370,7 +370,7 @@ func (c *rehearsalCluster) checkAcceptedFindings() {
 	setSynced("True", "ReconcileSuccess")
 }
 
-func (c *rehearsalCluster) checkPartlyWithheldMatchesHoldNothing() {
+func (c *rehearsalCluster) checkWithheldMatchesHoldNothing() {
 	c.t.Helper()
 	c.eventually("wait", "--for=delete", "--timeout=20s", "-n", "shop", "configmap/inherited")
 }

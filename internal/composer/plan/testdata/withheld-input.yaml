@@ -1,8 +1,6 @@
-# Nothing is deleted while a function lacks its input.
+# Withheld matches cause a warning, and delay no deletion.
 observed:
   config: {apiVersion: v1, kind: ConfigMap}
 reconciles:
 - {withheld: secrets}
-- {after: 1h, withheld: secrets}
-- {after: 1s}
-- {after: 10s}
+- {after: 10s, withheld: secrets}
