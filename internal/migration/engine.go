@@ -12,10 +12,10 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -47,9 +47,8 @@ type engine struct {
 // add records the Deployment if it belongs to the engine. It recognizes Crossplane by its command
 // line, because distributions change names, labels and images.
 func (e *engine) add(d *appsv1.Deployment) {
-	args := strings.Join(argsOf(d), " ")
-	core := strings.Contains(args, "core start")
-	other := strings.Contains(args, "rbac start")
+	core := starts(d, "core")
+	other := starts(d, "rbac")
 	if name := d.Labels[labelName]; e.name == crosswatch {
 		core = name == "crosswatch"
 		other = name == "crosswatch-rbac-manager" || name == "crosswatch-shard"
@@ -60,6 +59,13 @@ func (e *engine) add(d *appsv1.Deployment) {
 	if core || other {
 		e.deployments = append(e.deployments, *d)
 	}
+}
+
+// starts reports whether the Deployment runs "<component> start", directly or through a shell.
+func starts(d *appsv1.Deployment, component string) bool {
+	words := strings.Fields(strings.Join(argsOf(d), " "))
+	i := slices.Index(words, component)
+	return i >= 0 && slices.Contains(words[i:], "start")
 }
 
 func argsOf(d *appsv1.Deployment) (args []string) {
@@ -94,47 +100,74 @@ func (e *engine) gitOpsTool() string {
 	return ""
 }
 
-// findEngine returns the named engine's Deployments. It searches all namespaces until the
-// migration's namespace is known.
-func (m *migration) findEngine(ctx context.Context, name string) (engine, error) {
-	e := engine{name: name}
+// findEngines never searches other namespaces, where a tenant's Deployment can look like an engine.
+func findEngines(ctx context.Context, api client.Reader, namespace string) (map[string]*engine, error) {
 	list := &appsv1.DeploymentList{}
-	if err := m.api.List(ctx, list, client.InNamespace(m.namespace)); err != nil {
-		return e, fmt.Errorf("cannot list Deployments: %w", err)
+	if err := api.List(ctx, list, client.InNamespace(namespace)); err != nil {
+		return nil, fmt.Errorf("cannot list Deployments: %w", err)
 	}
-	for i := range list.Items {
-		e.add(&list.Items[i])
+	engines := map[string]*engine{crossplane: {name: crossplane}, crosswatch: {name: crosswatch}}
+	for _, e := range engines {
+		for i := range list.Items {
+			e.add(&list.Items[i])
+		}
 	}
-	return e, nil
+	return engines, nil
 }
 
-// FindEngine reports whether Crossplane or Crosswatch reconciles Crossplane's API, and the namespace in which it
-// runs. An empty namespace searches all. If both are installed, it is Crossplane unless that is scaled to zero.
-// It fails if several namespaces match, because a tenant's Deployment can look like either engine.
-func FindEngine(ctx context.Context, api client.Client, namespace string) (isCrossplane bool, foundIn string, _ error) {
-	list := &appsv1.DeploymentList{}
-	theirs := engine{name: crossplane}
-	ours := engine{name: crosswatch}
-	if err := api.List(ctx, list, client.InNamespace(namespace)); err != nil {
-		return false, "", fmt.Errorf("cannot list Deployments: %w", err)
+// findEngine returns the named engine's Deployments in the migration's namespace.
+func (m *migration) findEngine(ctx context.Context, name string) (engine, error) {
+	engines, err := findEngines(ctx, m.api, m.namespace)
+	if err != nil {
+		return engine{}, err
 	}
-	for i := range list.Items {
-		theirs.add(&list.Items[i])
-		ours.add(&list.Items[i])
-	}
-	namespaces := sets.New[string]()
-	for _, d := range slices.Concat(theirs.deployments, ours.deployments) {
-		namespaces.Insert(d.Namespace)
-	}
+	return *engines[name], nil
+}
+
+// RunsCrossplane reports whether the engine in the namespace is Crossplane, and not Crosswatch. If
+// both are installed, it is Crossplane unless that is scaled to zero. It fails if neither is.
+func RunsCrossplane(ctx context.Context, api client.Reader, namespace string) (bool, error) {
+	engines, err := findEngines(ctx, api, namespace)
 	switch {
-	case namespaces.Len() > 1:
-		return false, "", fmt.Errorf("found Deployments of Crossplane or Crosswatch in namespaces %q: select one with --crossplane-namespace", sets.List(namespaces))
-	case ours.core.Name != "" && !theirs.enabled():
-		return false, ours.core.Namespace, nil
-	case theirs.core.Name != "":
-		return true, theirs.core.Namespace, nil
+	case err != nil:
+		return false, err
+	case engines[crossplane].enabled():
+		return true, nil
+	case engines[crosswatch].core.Name != "":
+		return false, nil
+	case engines[crossplane].core.Name != "":
+		return true, checkNoEngineOutside(ctx, api, namespace)
 	}
-	return false, "", errors.New("found no Deployment of Crossplane or Crosswatch: check the kubeconfig context and --crossplane-namespace")
+	return false, engineNotFound(crossplane+" or "+crosswatch, namespace)
+}
+
+func engineNotFound(name, namespace string) error {
+	return fmt.Errorf("found no Deployment of %s in namespace %q: check the kubeconfig context, or set --crossplane-namespace", name, namespace)
+}
+
+// checkNoEngineOutside keeps the leftovers of an installation from being taken for the engine. It
+// follows the ClusterRoleBindings of both charts, which a tenant cannot write.
+func checkNoEngineOutside(ctx context.Context, api client.Reader, namespace string) error {
+	for _, name := range []string{crossplane, crosswatch} {
+		binding := &rbacv1.ClusterRoleBinding{}
+		key := client.ObjectKey{Name: strings.ToLower(name)}
+		if err := api.Get(ctx, key, binding); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("cannot read ClusterRoleBinding %s: %w", key.Name, err)
+		}
+		for _, subject := range binding.Subjects {
+			if subject.Namespace == "" || subject.Namespace == namespace {
+				continue
+			}
+			engines, err := findEngines(ctx, api, subject.Namespace)
+			if err != nil {
+				return err
+			}
+			if engines[name].enabled() {
+				return fmt.Errorf("%s runs in namespace %q instead of %q: set --crossplane-namespace, or scale it to zero", name, subject.Namespace, namespace)
+			}
+		}
+	}
+	return nil
 }
 
 // scale sets the replicas of the old engine's Deployments, by name. The default is zero.

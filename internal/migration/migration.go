@@ -10,24 +10,27 @@
 package migration
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 )
 
 // Options configure a migration.
 type Options struct {
+	// Namespace is that of both engines. It defaults to preflight.DefaultNamespace.
+	Namespace string
 	// Chart is the new engine's chart, in any form that Helm accepts. Without it, a rollback restores
 	// the release that the takeover archived.
 	Chart string
@@ -91,29 +94,37 @@ func newMigration(ctx context.Context, cfg *rest.Config, o Options, from, to str
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the API client: %w", err)
 	}
-	m := &migration{Options: o, api: client.WithFieldOwner(api, recordName)}
+	m := &migration{Options: o, api: client.WithFieldOwner(api, recordName), namespace: cmp.Or(o.Namespace, preflight.DefaultNamespace)}
 	if err := m.checkPermissions(ctx); err != nil {
 		return nil, err
 	}
-	if m.from, err = m.findEngine(ctx, from); err != nil {
+	if err := m.load(ctx, from, to); err != nil {
 		return nil, err
 	}
-	if m.to, err = m.findEngine(ctx, to); err != nil {
-		return nil, err
-	}
-	if err := m.loadRecord(ctx); err != nil {
-		return nil, err
-	}
-	namespaces := sets.New(m.record.Namespace).Delete("")
-	for _, d := range slices.Concat(m.from.deployments, m.to.deployments) {
-		namespaces.Insert(d.Namespace)
-	}
-	if len(namespaces) != 1 {
-		return nil, fmt.Errorf("expected Crossplane or Crosswatch in one namespace, but found them in %q: check the context", sets.List(namespaces))
-	}
-	m.namespace = sets.List(namespaces)[0]
-	m.resumed = m.record.To == to && !m.from.enabled()
 	return m, nil
+}
+
+// load reads the engines and the record. It fails if the old engine may be in another namespace,
+// because the migration would start the new one without stopping it.
+func (m *migration) load(ctx context.Context, from, to string) error {
+	engines, err := findEngines(ctx, m.api, m.namespace)
+	if err != nil {
+		return err
+	}
+	m.from = *engines[from]
+	m.to = *engines[to]
+	if err := m.loadRecord(ctx); err != nil {
+		return err
+	}
+	m.resumed = m.record.To == to && !m.from.enabled()
+	inProgress := m.record.To != ""
+	if inProgress && m.record.Namespace != m.namespace {
+		return fmt.Errorf("a migration is in progress in another namespace: set --crossplane-namespace=%s", m.record.Namespace)
+	}
+	if m.from.core.Name == "" && !inProgress && !m.complete() {
+		return engineNotFound(from, m.namespace)
+	}
+	return checkNoEngineOutside(ctx, m.api, m.namespace)
 }
 
 // complete reports whether the new engine is in control, and no migration is in progress.

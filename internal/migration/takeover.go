@@ -14,6 +14,8 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
+
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 )
 
 // takeoverValues enable the query API for the plugin, and leave users' permissions unchanged.
@@ -41,7 +43,11 @@ func Takeover(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 			return Plan{}, err
 		}
 	}
-	return Plan{Steps: m.reportingOutage(m.takeoverSteps()), Result: "Crosswatch is in control. To return to Crossplane, run: kubectl crosswatch migrate rollback"}, nil
+	result := "Crosswatch is in control. To return to Crossplane, run: kubectl crosswatch migrate rollback"
+	if m.namespace != preflight.DefaultNamespace {
+		result += " --crossplane-namespace=" + m.namespace
+	}
+	return Plan{Steps: m.reportingOutage(m.takeoverSteps()), Result: result}, nil
 }
 
 func (m *migration) takeoverSteps() (steps []Step) {
@@ -102,7 +108,7 @@ func (m *migration) crosswatchValues(carried fields) (fields, error) {
 	if !m.ranOperations() {
 		prependArg(values, "--enable-operations=false")
 	}
-	if rbacManager, ok := values["rbacManager"].(fields); ok && m.namespace != "crossplane-system" {
+	if rbacManager, ok := values["rbacManager"].(fields); ok && m.namespace != preflight.DefaultNamespace {
 		prependArg(values, "--crossplane-namespace="+m.namespace)
 		prependArg(rbacManager, "--crossplane-namespace="+m.namespace)
 	}

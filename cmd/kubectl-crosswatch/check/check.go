@@ -60,7 +60,7 @@ The exit code is 3 if there are blockers, 1 if the check failed or is incomplete
 	o.AddClusterFlags(cmd)
 	cli.EnumFlag(cmd, &c.output, "output", "o", "Output format.", "default", "wide", "json", "yaml")
 	flags := cmd.Flags()
-	flags.StringVar(&c.preflight.Namespace, "crossplane-namespace", "", "Namespace of Crossplane's Deployment. By default, all namespaces are searched.")
+	flags.StringVar(&c.preflight.Namespace, "crossplane-namespace", preflight.DefaultNamespace, "Namespace of Crossplane's Deployment.")
 	flags.Int64Var(&c.preflight.PageSize, "chunk-size", 500, "Number of objects per list request. Pass 0 to disable pagination.")
 	flags.StringSliceVar(&c.ignore, "ignore", nil, "Checks to leave out of the report and the exit code.")
 	flags.BoolVar(&c.strict, "strict", false, "Also exit with code 3 if there are warnings.")

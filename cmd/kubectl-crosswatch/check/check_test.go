@@ -100,7 +100,7 @@ func TestCheck(t *testing.T) {
 		contains string
 	}{
 		"healthy":  {fixture: fixture{files: healthy}, args: "--strict"},
-		"problems": {fixture: fixture{files: problems}, code: 3},
+		"problems": {fixture: fixture{files: problems}, args: "--crossplane-namespace=platform", code: 3},
 		"v1":       {fixture: fixture{files: []string{"healthy", "v1"}, oldKubernetes: true}, args: "--ignore=ttl,run-time,xrds,composed-resources", code: 3},
 		"json":     {fixture: fixture{files: unbound}, args: "-o json --ignore=ttl,run-time", code: 3},
 		"yaml":     {fixture: fixture{files: unbound}, args: "-o yaml --ignore=ttl,run-time", code: 3},
@@ -173,7 +173,7 @@ func TestCheckAndRehearsalReportChangedFeatures(t *testing.T) {
 func TestTakeoverReportsOnlySettingsThatItDoesNotCarryOver(t *testing.T) {
 	cfg := &rest.Config{Host: fixture{files: []string{"healthy", "problems"}}.serve(t)}
 	messages := func(successor *corev1.PodSpec) string {
-		report, err := preflight.Run(t.Context(), cfg, preflight.Options{Successor: successor})
+		report, err := preflight.Run(t.Context(), cfg, preflight.Options{Namespace: "platform", Successor: successor})
 		if err != nil {
 			t.Fatal(err)
 		}

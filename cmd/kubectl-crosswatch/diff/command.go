@@ -16,6 +16,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
@@ -69,7 +70,7 @@ func (c *command) addFlags(cmd *cobra.Command) {
 	flags.StringSliceVar(&c.deletions, "delete", nil, "Object to delete, as TYPE/NAME. Repeatable.")
 	flags.BoolVar(&c.request.IncludeManual, "include-manual", false, "Preview a Composition for XRs with the Manual update policy too.")
 	flags.IntVar(&c.request.MaxNestedDepth, "max-nested-depth", preview.DefaultMaxNestedDepth, "Maximum number of levels of nested XRs to follow.")
-	flags.StringVar(&c.engineNamespace, "crossplane-namespace", "", "Namespace of Crossplane's or Crosswatch's Deployment. By default, all namespaces are searched.")
+	flags.StringVar(&c.engineNamespace, "crossplane-namespace", preflight.DefaultNamespace, "Namespace of Crossplane's or Crosswatch's Deployment.")
 	utilruntime.Must(cmd.MarkFlagFilename("filename", "yaml", "yml", "json"))
 	utilruntime.Must(cmd.MarkFlagFilename("base", "yaml", "yml", "json"))
 	utilruntime.Must(cmd.RegisterFlagCompletionFunc("delete", func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rehearse"
 	"github.com/crosswatch-io/crosswatch/internal/migration"
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 )
 
 const commonHelp = `
@@ -43,6 +44,7 @@ type planner func(context.Context, *rest.Config, migration.Options) (migration.P
 type command struct {
 	*cli.Options
 
+	namespace          string
 	chart, image       string
 	valueFiles, ignore []string
 	dryRun, yes        bool
@@ -95,6 +97,7 @@ func (c *command) complete(plan planner, cmd *cobra.Command) *cobra.Command {
 	flags.StringVar(c.Config.Impersonate, "as", "", "User to impersonate.")
 	flags.StringVar(c.Config.CacheDir, "cache-dir", *c.Config.CacheDir, "Directory of the discovery cache.")
 	flags.Lookup("cache-dir").Hidden = true
+	flags.StringVar(&c.namespace, "crossplane-namespace", preflight.DefaultNamespace, "Namespace of Crossplane's or Crosswatch's Deployment.")
 	flags.StringVar(&c.chart, "chart", c.chart, "Path or URL of the Helm chart to install.")
 	flags.StringVar(&c.image, "image", "", "Image to run instead of the chart's.")
 	flags.StringArrayVarP(&c.valueFiles, "values", "f", nil, "File with Helm values that override the carried ones. A null removes a value. Repeatable.")
@@ -109,7 +112,7 @@ func (c *command) run(ctx context.Context, makePlan planner) error {
 	if err != nil {
 		return fmt.Errorf("cannot load the kubeconfig: %w", err)
 	}
-	o := migration.Options{Chart: c.chart, Image: c.image, Helm: c.helm, Check: c.check, Ignore: c.ignore, Out: c.Out}
+	o := migration.Options{Namespace: c.namespace, Chart: c.chart, Image: c.image, Helm: c.helm, Check: c.check, Ignore: c.ignore, Out: c.Out}
 	for _, file := range c.valueFiles {
 		values, err := os.ReadFile(file)
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
 	"github.com/crosswatch-io/crosswatch/internal/kube/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
@@ -92,7 +93,7 @@ func newCommand(o *cli.Options, omitProtected bool) *cobra.Command {
 func (c *command) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	o := &c.operator
-	flags.StringVar(&o.Namespace, "crossplane-namespace", "", "Namespace of Crossplane's Deployment. By default, all namespaces are searched.")
+	flags.StringVar(&o.Namespace, "crossplane-namespace", preflight.DefaultNamespace, "Namespace of Crossplane's Deployment.")
 	flags.StringSliceVar(&c.policyFiles, "watch-policy", nil, "File or directory with the WatchPolicies that you will create, or - for standard input. Repeatable.")
 	const same = OperatorFlagUsage
 	flags.DurationVar(&o.Composite.DeletionGracePeriod, "deletion-grace-period", o.Composite.DeletionGracePeriod, same+"how long a resource must be undesired before it is deleted.")

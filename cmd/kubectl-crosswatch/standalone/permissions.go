@@ -200,7 +200,7 @@ func (r *run) reportPermissions(ctx context.Context, request *preview.Request, r
 	if len(a.missing) == 0 && a.forwarding == "" {
 		return result, diffErr
 	}
-	a.needEngine(cmp.Or(r.Namespace, "crossplane-system"), r.Composite.Mode == model.Crossplane)
+	a.needEngine(r.Namespace, r.Composite.Mode == model.Crossplane)
 	a.needManifests(request)
 	a.ask(ctx)
 	result.Incomplete = append(result.Incomplete, preview.Problem{Message: a.missing.String()})

@@ -6,6 +6,7 @@
 package standalone
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,7 +56,7 @@ const (
 
 // Options describe the engine to predict.
 type Options struct {
-	// Namespace is that of the engine's Deployment. If it is empty, all namespaces are searched.
+	// Namespace is that of the engine's Deployment. It defaults to preflight.DefaultNamespace.
 	Namespace string
 	// policies are added to the cluster's WatchPolicies.
 	policies []store.Rule
@@ -121,8 +122,8 @@ func Rehearse(ctx context.Context, cfg *rest.Config, o Options, progress preview
 // permissions that the user lacks are one entry of Result.Incomplete, and never an error.
 func Diff(ctx context.Context, cfg *rest.Config, namespace string, request *preview.Request, progress preview.Progress) (preview.Result, error) {
 	r := newRun(cfg, DefaultOptions())
-	r.Namespace = namespace
-	if err := r.findEngine(ctx, namespace); err != nil {
+	r.Namespace = cmp.Or(namespace, preflight.DefaultNamespace)
+	if err := r.findEngine(ctx); err != nil {
 		return r.reportPermissions(ctx, request, preview.Result{}, err)
 	}
 	result, err := r.withService(ctx, func(ctx context.Context, s *preview.Service) (preview.Result, error) {
@@ -131,19 +132,18 @@ func Diff(ctx context.Context, cfg *rest.Config, namespace string, request *prev
 	return r.reportPermissions(ctx, request, result, err)
 }
 
-func (r *run) findEngine(ctx context.Context, namespace string) error {
+func (r *run) findEngine(ctx context.Context) error {
 	api, err := client.New(r.guarded, client.Options{Scheme: clientgoscheme.Scheme})
 	if err != nil {
 		return fmt.Errorf("cannot create the API client: %w", err)
 	}
-	isCrossplane, namespace, err := migration.FindEngine(ctx, api, namespace)
+	isCrossplane, err := migration.RunsCrossplane(ctx, api, r.Namespace)
 	if err != nil {
 		return err
 	}
 	if _, err := api.RESTMapper().RESTMapping(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind(), "v2"); err != nil {
 		return fmt.Errorf("the preview needs the API of Crossplane v2: %w", err)
 	}
-	r.Namespace = namespace
 	if isCrossplane {
 		// Crossplane has no limits, and lets functions require the Secrets of any namespace.
 		secrets := *store.Default(corev1.SchemeGroupVersion.WithKind("Secret").GroupKind())

@@ -20,7 +20,8 @@ import (
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
-const defaultNamespace = "crossplane-system"
+// DefaultNamespace is the namespace of either engine, unless the user names another.
+const DefaultNamespace = "crossplane-system"
 
 // installation describes Crossplane's Deployment. If that was not found, flags is nil.
 type installation struct {
@@ -61,6 +62,7 @@ func (c *checker) inspectCluster(ctx context.Context) {
 // inspectInstallation finds Crossplane by its command line, because charts and distributions change
 // its name, labels and image.
 func (c *checker) inspectInstallation(ctx context.Context, namespace string) {
+	namespace = cmp.Or(namespace, DefaultNamespace)
 	c.crossplane.namespace = namespace
 	var found []*appsv1.Deployment
 	listAs(ctx, c, appsv1.SchemeGroupVersion.WithKind("Deployment"), namespace, func(_ string, d *appsv1.Deployment) {
@@ -123,8 +125,8 @@ func (c *checker) inspectVersion(object string, candidates ...string) {
 }
 
 func (c *checker) inspectDeployment(object string, d *appsv1.Deployment) {
-	if d.Namespace != defaultNamespace && c.successor.pod == nil { // A takeover keeps the namespace.
-		c.add(Warning, checkInstallation, object, "Crossplane does not run in "+defaultNamespace+".",
+	if d.Namespace != DefaultNamespace && c.successor.pod == nil { // A takeover keeps the namespace.
+		c.add(Warning, checkInstallation, object, "Crossplane does not run in "+DefaultNamespace+".",
 			fmt.Sprintf("Without Helm, set \"namespace: %s\" in config/overlays/replace-crossplane/kustomization.yaml.", d.Namespace))
 	}
 	if slices.ContainsFunc(slices.AppendSeq(slices.Collect(maps.Keys(d.Labels)), maps.Keys(d.Annotations)), isGitOpsKey) {

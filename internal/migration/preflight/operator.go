@@ -4,7 +4,6 @@
 package preflight
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -34,7 +33,7 @@ func PredictOperator(ctx context.Context, cfg *rest.Config, o Options) (*Operato
 	}
 	if !c.access.partial {
 		warnings := c.featureWarnings(ctx)
-		return &Operator{Namespace: cmp.Or(c.crossplane.namespace, defaultNamespace), Warnings: warnings, access: c.access}, nil
+		return &Operator{Namespace: c.crossplane.namespace, Warnings: warnings, access: c.access}, nil
 	}
 	var causes []string
 	for _, f := range c.report(nil).Findings {

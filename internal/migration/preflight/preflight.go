@@ -29,7 +29,7 @@ var (
 
 // Options configure Run.
 type Options struct {
-	// Namespace is where Crossplane runs. If it is empty, all namespaces are searched.
+	// Namespace is where Crossplane runs. It defaults to DefaultNamespace.
 	Namespace string
 	// Ignore lists the checks whose findings are left out.
 	Ignore []Check
@@ -83,7 +83,9 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) (*Report, error) {
 
 	report := c.report(o.Ignore)
 	report.CrossplaneVersion = c.crossplane.version
-	report.CrossplaneNamespace = c.crossplane.namespace
+	if c.crossplane.flags != nil {
+		report.CrossplaneNamespace = c.crossplane.namespace
+	}
 	report.XRs = c.xrs
 	return report, nil
 }

@@ -128,7 +128,7 @@ type binding struct {
 // loadBindings adds the roles that are already bound to the operator to its permissions. It returns
 // the bindings that only Crossplane has, by description.
 func (c *checker) loadBindings(ctx context.Context, roles map[types.NamespacedName][]rbacv1.PolicyRule) map[string]binding {
-	namespace := cmp.Or(c.crossplane.namespace, defaultNamespace)
+	namespace := c.crossplane.namespace
 	crossplane := map[string]binding{}
 	operator := sets.New(binding{role: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "crossplane"}})
 	for _, kind := range []string{"ClusterRoleBinding", "RoleBinding"} {

@@ -17,6 +17,7 @@ func TestRollbackContinuesIfBothEnginesWereEnabled(t *testing.T) {
 	m := newMigrating(t)
 	c := m.cluster
 	m.runOperator = true
+	c.kubectl("create", "deployment", "-n", "default", "tenant", "--image=tenant", "--", "core", "start") // It is no engine.
 	m.migrate(takeOver)
 	const binding = "validatingadmissionpolicybinding/crosswatch-in-use"
 	c.kubectl("wait", "--for=create", "--timeout=2m", binding)

@@ -105,7 +105,7 @@ func (c *rehearsalCluster) checkMissingPermissions(t *testing.T) {
 	const forwarding = "create, get pods/portforward in namespace " + installation.Namespace
 	r := newPluginRunner(t, c.plane, "shop")
 	r.stdin = "---\n" + withNewRevision
-	r.expect("diff -f - --as=guest", cli.ExitIncomplete, "deployments.apps cluster-wide", "list, watch functions.pkg.crossplane.io",
+	r.expect("diff -f - --as=guest", cli.ExitIncomplete, "deployments.apps in namespace "+installation.Namespace, "list, watch functions.pkg.crossplane.io",
 		"get, list, watch apps.shop.example.org", "list, watch secrets crossplane-tls-client", forwarding)
 
 	out := r.expect("diff -f - --as=reader", cli.ExitIncomplete, "Verdict: incomplete\n", "configmaps", "persistentvolumeclaims", forwarding)

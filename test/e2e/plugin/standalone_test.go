@@ -102,6 +102,7 @@ func TestDiffPredictsEitherEngine(t *testing.T) { //nolint:tparallel // The engi
 
 	operator.Stop()
 	c.kubectl("delete", "validatingadmissionpolicybindings,validatingwebhookconfigurations", "--all")
+	c.eventually("create", "deployment", "-n", "default", "tenant", "--image=tenant", "--", "core", "start")
 	c.eventually("create", "deployment", "-n", installation.Namespace, "crossplane", "--image=crossplane", "--", "core", "start")
 	c.serveKubelet()
 	c.setEndpoint("dns:///render.crossplane-system:9443")
