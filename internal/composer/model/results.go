@@ -85,10 +85,19 @@ func (v *Values) Messages() []pipeline.Result {
 	if v.Desired.Draft != nil {
 		warnings = slices.Concat(v.Desired.Draft.Results, warnings)
 	}
-	for i := range warnings {
-		warnings[i].Message = v.Desired.Pipeline.Secrets.Text(warnings[i].Message)
+	return slices.Concat(v.Desired.Pipeline.Results, v.Redacted(warnings), v.Plan.Warnings)
+}
+
+// Redacted modifies the warnings. It spares the names that a user needs to act on them.
+func (v *Values) Redacted(warnings []pipeline.Result) []pipeline.Result {
+	if len(warnings) == 0 {
+		return nil
 	}
-	return slices.Concat(v.Desired.Pipeline.Results, warnings, v.Plan.Warnings)
+	public := v.PublicNames()
+	for i := range warnings {
+		warnings[i].Message = v.Desired.Pipeline.Secrets.TextExcept(warnings[i].Message, public...)
+	}
+	return warnings
 }
 
 // PublicNames returns the names of the XR, of its objects and of their connection Secrets, and the

@@ -90,7 +90,7 @@ func Make(in Input) (model.Plan, error) {
 		Secret:          p.connectionSecret(),
 		EndsTeardown:    ends,
 		EndsReselection: p.endsReselection(deletions),
-		Warnings:        p.redacted(slices.Concat(checked.warnings, p.warnings())),
+		Warnings:        p.Redacted(slices.Concat(checked.warnings, p.warnings())),
 	}
 	plan.Dependencies = p.dependencies(plan.Secret)
 	plan.Wake = p.wait.wake

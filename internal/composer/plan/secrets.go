@@ -70,18 +70,6 @@ func (p *planner) warnings() (warnings []pipeline.Result) {
 	return warnings
 }
 
-// redacted modifies the warnings. It spares the names that a user needs to act on them.
-func (p *planner) redacted(warnings []pipeline.Result) []pipeline.Result {
-	if len(warnings) == 0 {
-		return nil
-	}
-	public := p.PublicNames()
-	for i := range warnings {
-		warnings[i].Message = p.Desired.Pipeline.Secrets.TextExcept(warnings[i].Message, public...)
-	}
-	return warnings
-}
-
 // warnOfNewSecrets reports each new managed resource that takes the object's place with another connection Secret.
 // A provider that imports a login and finds no Secret may reset its password, which no revert restores.
 func (p *planner) warnOfNewSecrets(o *model.Observation) (warnings []pipeline.Result) {
