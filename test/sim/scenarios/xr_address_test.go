@@ -4,6 +4,7 @@
 package scenarios
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
@@ -132,5 +133,21 @@ func TestNewNameForADefaultedExternalNameMovesNoLogin(t *testing.T) {
 		env.Desire(x, resources("", "owner"))
 		env.WaitHealthy(x)
 		env.ExpectAccess("owner")
+	})
+}
+
+func TestNewNameForADefaultedExternalNameHaltsARolloutInItsPreview(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := releasetest.New(t, buckettest.BucketKind)
+		const name = `{{xr "metadata.name"}}-data`
+		manifest, err := json.Marshal(env.Data.Provider.Manifest(buckettest.BucketKind, "NAME", "", nil))
+		env.Must(err)
+		env.DefineTemplate("main", "data: "+strings.Replace(string(manifest), "NAME", name, 1))
+		env.Start("data")
+		env.Govern(rollouttest.CanaryThenApproval)
+
+		env.Release(`data: {{mr "other" ""}}`)
+		env.ExpectUpdated(0, v1alpha1.ReasonTooManyFailures, "cannot change the external name")
+		env.ExpectKept()
 	})
 }
