@@ -1,0 +1,20 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package queue decides when an XR is reconciled. The engine decides which XRs an event concerns.
+//
+// Schedule, in rule.go, gives each event a due time and a priority. A Queue holds an XR once, with
+// the earliest time and the highest priority of its events, and never drops it:
+//
+//	Notify ─► not due ─► in a line ─► running ─► Done
+//	                        ▲            │
+//	                        └── Yield ◄──┘
+//
+// A line serves urgent XRs first, and tenants round-robin (line.go). Most XRs wait in the main
+// line. Those that are large, or need the turn to allocate, wait in the line of a gate, which limits
+// how many of them run at once (gate.go). A waiting XR occupies no worker.
+//
+// Writes tells the operator's own writes from those of other clients (writes.go).
+//
+// The package calls its objects XRs, although claims and some other kinds have a Queue too.
+package queue

@@ -1,0 +1,124 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package queue
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+)
+
+const (
+	// maxLargeReconciles bounds the memory that one tenant's objects of a kind can occupy, because a
+	// reconcile holds several decoded copies of its object.
+	maxLargeReconciles = 2
+	// abandonedWriteDelay is the time allowed for an abandoned write to commit or fail. The API server
+	// cancels a request when its client disconnects, but etcd may already have received it.
+	abandonedWriteDelay = 5 * time.Second
+)
+
+// A Turn is the right to allocate, which one XR has at a time. A Queue has a turn for each
+// namespace, and a general one whose Namespace is empty.
+type Turn struct{ Namespace string }
+
+// A largeGroup is a tenant's large objects, or the unreadable objects of all tenants. Those call no
+// function, so they cannot delay each other for long.
+type largeGroup struct {
+	tenant     string
+	unreadable bool
+}
+
+// A gate limits how many XRs of a group run at once. It exists while one of them waits or runs.
+type gate struct {
+	line
+
+	used, limit int
+}
+
+func (q *Queue) turnGateLocked(turn Turn) *gate {
+	if g, ok := q.gates[turn]; ok {
+		return g
+	}
+	g := &gate{limit: 1}
+	q.gates[turn] = g
+	if wait := time.Until(q.firstTurn); wait > 0 {
+		q.blockLocked(g, wait)
+	}
+	return g
+}
+
+func (q *Queue) largeGateLocked(o Object) *gate {
+	group := largeGroup{unreadable: o.Unreadable}
+	if !o.Unreadable {
+		group.tenant = o.Tenant
+	}
+	if q.gates[group] == nil {
+		q.gates[group] = &gate{limit: maxLargeReconciles}
+	}
+	return q.gates[group]
+}
+
+// blockLocked occupies one place of the gate for a time.
+func (q *Queue) blockLocked(g *gate, duration time.Duration) {
+	g.used++
+	time.AfterFunc(duration, func() {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		g.used--
+		q.startable.Signal()
+	})
+}
+
+// popGatedLocked removes and returns an item that may pass its gate, or nil. It also drops unused gates.
+func (q *Queue) popGatedLocked() (*item, *gate) {
+	for group, g := range q.gates {
+		if g.used >= g.limit {
+			continue
+		}
+		if it := g.pop(&q.workers); it != nil {
+			return it, g
+		}
+		if g.used == 0 && g.isEmpty() {
+			delete(q.gates, group)
+		}
+	}
+	return nil, nil
+}
+
+// Turn returns the turn that the XR's running reconcile has, or nil. The turn ends with the reconcile.
+func (q *Queue) Turn(key types.NamespacedName) (turn *Turn) {
+	q.withRunning(key, func(it *item) { turn = it.running.turn })
+	return turn
+}
+
+// Yield repeats the XR's running reconcile as soon as the XR has the turn, and not before. The XR
+// keeps its due time, its priority and its backoff.
+func (q *Queue) Yield(key types.NamespacedName, turn Turn) {
+	q.withRunning(key, func(it *item) {
+		again := it.running.request
+		again.turn = &turn
+		q.repeatLocked(it, again)
+	})
+}
+
+// ExtendTurn keeps the turn of the XR's running reconcile from passing on until a write of unknown
+// outcome has ended.
+func (q *Queue) ExtendTurn(key types.NamespacedName) {
+	q.withRunning(key, func(it *item) {
+		if it.running.turn != nil {
+			q.blockLocked(it.running.gate, abandonedWriteDelay)
+		}
+	})
+}
+
+// IsAllocating reports whether the XR waits for a turn or has one. It then has writes to make.
+func (q *Queue) IsAllocating(key types.NamespacedName) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	it, ok := q.items[key]
+	return ok && (it.awaitsTurn() || it.hasTurn())
+}
+
+func (it *item) awaitsTurn() bool { return it.next != nil && it.next.turn != nil }
+func (it *item) hasTurn() bool    { return it.running != nil && it.running.turn != nil }

@@ -1,0 +1,336 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package queue
+
+import (
+	"cmp"
+	"container/list"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+)
+
+// Config configures a Queue. Workers and Describe are required.
+type Config struct {
+	// Name labels the workqueue_* metrics.
+	Name    string
+	Workers int
+	// Describe looks an XR up in a cache. The Queue calls it under its lock, so it must not block.
+	Describe func(types.NamespacedName) Object
+	// Backoff determines the delay after a failed reconcile.
+	Backoff workqueue.TypedRateLimiter[reconcile.Request]
+	// HasPredecessor delays the first turns until the writes of an earlier controller have ended.
+	HasPredecessor bool
+}
+
+// An Object has the properties of an XR that decide where it waits.
+type Object struct {
+	// Tenant is the namespace whose share of the workers the XR uses. An empty one has no limit.
+	Tenant string
+	// Large is true if the XR takes much memory, and Unreadable if it is too large to be decoded.
+	Large, Unreadable bool
+}
+
+// A Queue is the work queue of one controller. It is safe for concurrent use.
+type Queue struct {
+	describe  func(types.NamespacedName) Object
+	backoff   workqueue.TypedRateLimiter[reconcile.Request]
+	firstTurn time.Time
+
+	mu sync.Mutex // guards the fields below, and all items and gates
+	// startable wakes one idle worker. A worker that starts an XR wakes the next.
+	startable *sync.Cond
+	// items has the XRs that have a request or are running.
+	items    map[types.NamespacedName]*item
+	main     line
+	gates    map[any]*gate // by Turn or largeGroup
+	workers  pool
+	metrics  metrics
+	shutDown bool
+}
+
+// An item is the state of one XR.
+type item struct {
+	key types.NamespacedName
+	// next is the XR's next reconcile, and running its current one. Either may be nil.
+	next    *request
+	running *run
+	// followUntil is that of the XR's last Decision.
+	followUntil time.Time
+	// deleted is true if the XR's deletion is among the events of next.
+	deleted bool
+
+	// Unless it is running, an item waits either for its timer or in a line.
+	timer   *time.Timer
+	line    *line
+	element *list.Element
+	// tenant is set when the item joins a line, and is constant until its reconcile ends.
+	tenant string
+}
+
+// A request merges the reasons for one reconcile.
+type request struct {
+	due      time.Time
+	priority int
+	// turn is the turn without which the reconcile does not start, or nil.
+	turn *Turn
+	// imminent is true if at most a burst delays the reconcile.
+	imminent bool
+}
+
+// A run is a reconcile in progress.
+type run struct {
+	request
+
+	started time.Time
+	// followUntil is that of the item when the reconcile started.
+	followUntil time.Time
+	// gate is nil if the XR came from the main line.
+	gate *gate
+}
+
+// New returns an empty Queue. It starts no goroutine.
+func New(c Config) *Queue {
+	q := &Queue{
+		describe: c.Describe,
+		backoff:  cmp.Or(c.Backoff, workqueue.DefaultTypedItemBasedRateLimiter[reconcile.Request]()),
+		items:    map[types.NamespacedName]*item{},
+		gates:    map[any]*gate{},
+		workers:  pool{size: c.Workers, byTenant: map[string]int{}},
+		metrics:  newMetrics(c.Name),
+	}
+	q.startable = sync.NewCond(&q.mu)
+	if c.HasPredecessor {
+		q.firstTurn = time.Now().Add(abandonedWriteDelay)
+	}
+	return q
+}
+
+// Notify requests a reconcile of the XR for an event. If the XR is running, it runs again afterwards.
+func (q *Queue) Notify(key types.NamespacedName, e Event) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.shutDown {
+		return
+	}
+	it := q.itemLocked(key)
+	e.Echo = e.Writer != nil && e.Writer.queue == q && e.Writer.key == key
+	d := Schedule(e, time.Now(), it.followUntil)
+	it.followUntil = d.FollowUntil
+	if e.Change == XRDeleted {
+		it.deleted = true
+		if it.awaitsTurn() { // A teardown usually needs no turn.
+			q.withdrawLocked(it)
+			it.next = nil
+		}
+	}
+	q.addLocked(it, request{due: d.Due, priority: d.Priority, imminent: e.throttleDelay() <= 0})
+}
+
+func (q *Queue) itemLocked(key types.NamespacedName) *item {
+	if q.items[key] == nil {
+		q.items[key] = &item{key: key}
+	}
+	return q.items[key]
+}
+
+// addLocked merges a request into the item's next one.
+func (q *Queue) addLocked(it *item, r request) {
+	if earlier := it.next; earlier != nil {
+		r.priority = max(r.priority, earlier.priority)
+		r.turn = cmp.Or(r.turn, earlier.turn)
+		r.imminent = r.imminent || earlier.imminent
+		if earlier.due.Before(r.due) {
+			r.due = earlier.due
+		}
+		if r.priority == earlier.priority && r.due.Equal(earlier.due) {
+			*earlier = r // The item keeps its place.
+			return
+		}
+	}
+	q.withdrawLocked(it)
+	it.next = &r
+	if it.running == nil {
+		q.placeLocked(it)
+	}
+}
+
+// placeLocked makes an item wait for its due time, and then in its line.
+func (q *Queue) placeLocked(it *item) {
+	next := it.next
+	if wait := time.Until(next.due); wait > 0 {
+		it.timer = time.AfterFunc(wait, func() {
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			if it.next == next { // Stopping a timer can come too late.
+				q.placeLocked(it)
+			}
+		})
+		return
+	}
+	it.timer = nil
+	it.tenant = q.describe(it.key).Tenant
+	if next.turn != nil {
+		q.turnGateLocked(*next.turn).push(it)
+	} else {
+		q.main.push(it)
+	}
+	q.metrics.adds.Inc()
+	q.metrics.depth.Inc()
+	q.startable.Signal()
+}
+
+// withdrawLocked undoes placeLocked. The caller must then replace it.next.
+func (q *Queue) withdrawLocked(it *item) {
+	if it.timer != nil {
+		it.timer.Stop()
+		it.timer = nil
+	}
+	if it.line != nil {
+		it.line.remove(it)
+		q.metrics.depth.Dec()
+	}
+}
+
+// popLocked removes and returns the next item that may start, or nil. Those at gates go first,
+// because they have already waited in the main line.
+func (q *Queue) popLocked() (*item, *gate) {
+	for {
+		if it, g := q.popGatedLocked(); it != nil {
+			return it, g
+		}
+		it := q.main.pop(&q.workers)
+		if it == nil {
+			return nil, nil
+		}
+		object := q.describe(it.key)
+		if !object.Large {
+			return it, nil
+		}
+		q.largeGateLocked(object).push(it)
+	}
+}
+
+// GetWithPriority blocks until an XR may start. The caller must pass it to Done.
+func (q *Queue) GetWithPriority() (_ reconcile.Request, priority int, shutDown bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for !q.shutDown {
+		it, g := q.popLocked()
+		if it == nil {
+			q.startable.Wait()
+			continue
+		}
+		it.running = &run{request: *it.next, started: time.Now(), followUntil: it.followUntil, gate: g}
+		it.next = nil
+		it.deleted = false
+		if g != nil {
+			g.used++
+		}
+		q.workers.count(it.tenant, it.running.priority, 1)
+		q.recordStartLocked(it.running)
+		q.startable.Signal()
+		return reconcile.Request{NamespacedName: it.key}, it.running.priority, false
+	}
+	return reconcile.Request{}, 0, true
+}
+
+// Done ends the XR's running reconcile.
+func (q *Queue) Done(req reconcile.Request) {
+	q.withRunning(req.NamespacedName, func(it *item) {
+		if g := it.running.gate; g != nil {
+			g.used--
+		}
+		q.workers.count(it.tenant, it.running.priority, -1)
+		q.recordEndLocked(it.running)
+		it.running = nil
+		if it.next == nil || q.shutDown {
+			delete(q.items, it.key)
+		} else {
+			q.placeLocked(it)
+		}
+		q.startable.Signal()
+	})
+}
+
+// ShutDown drops all requests, and wakes all workers.
+func (q *Queue) ShutDown() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.shutDown = true
+	for _, it := range q.items {
+		q.withdrawLocked(it)
+		it.next = nil
+	}
+	q.startable.Broadcast()
+}
+
+// withRunning calls f under the lock, if the XR is running.
+func (q *Queue) withRunning(key types.NamespacedName, f func(*item)) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if it, ok := q.items[key]; ok && it.running != nil {
+		f(it)
+	}
+}
+
+// Due returns when the XR's running reconcile became due.
+func (q *Queue) Due(key types.NamespacedName) (due time.Time) {
+	q.withRunning(key, func(it *item) { due = it.running.due })
+	return due
+}
+
+// IsBulk reports whether the XR's running reconcile can wait for others: it is bulk work, it has no
+// turn, and no urgent event waits for it to end.
+func (q *Queue) IsBulk(key types.NamespacedName) (bulk bool) {
+	q.withRunning(key, func(it *item) {
+		delaysUrgent := it.next != nil && it.next.priority != Bulk && it.next.imminent
+		bulk = it.running.priority == Bulk && !it.hasTurn() && !delaysUrgent
+	})
+	return bulk
+}
+
+// MarkReady stops following the changes that users made before the XR's running reconcile started.
+func (q *Queue) MarkReady(key types.NamespacedName) {
+	q.withRunning(key, func(it *item) {
+		if it.followUntil.Equal(it.running.followUntil) {
+			it.followUntil = time.Time{}
+		}
+	})
+}
+
+// Postpone repeats the XR's running reconcile at its next event, or else after the delay. The XR
+// keeps its priority, and needs the same turn again.
+func (q *Queue) Postpone(key types.NamespacedName, delay time.Duration) {
+	q.withRunning(key, func(it *item) {
+		q.repeatLocked(it, request{due: time.Now().Add(delay), priority: it.running.priority, turn: it.running.turn})
+	})
+}
+
+func (q *Queue) repeatLocked(it *item, r request) {
+	if it.deleted {
+		r.turn = nil // See Notify.
+	}
+	q.addLocked(it, r)
+}
+
+// Unfinished counts the XRs that are due, in a burst or running, by tenant. It omits those that wait
+// for other timers, such as retries and throttled events. It takes linear time.
+func (q *Queue) Unfinished() map[string]int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	byTenant := map[string]int{}
+	for _, it := range q.items {
+		switch {
+		case it.line != nil, it.running != nil:
+			byTenant[it.tenant]++
+		case it.next != nil && it.next.imminent:
+			byTenant[q.describe(it.key).Tenant]++
+		}
+	}
+	return byTenant
+}

@@ -1,0 +1,321 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package queue
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+)
+
+var (
+	urgent = Event{Change: Required}
+	bulk   = Event{Change: Recheck}
+)
+
+// A fixture takes every XR that may start, and finishes none by itself. An XR is written as
+// "tenant/name" or "name", and is large if its name starts with "large".
+type fixture struct {
+	*Queue
+
+	t       *testing.T
+	started chan string
+}
+
+func withQueue(t *testing.T, c Config, test func(*fixture)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		c.Describe = func(key types.NamespacedName) Object {
+			return Object{Tenant: key.Namespace, Large: strings.HasPrefix(key.Name, "large")}
+		}
+		f := &fixture{Queue: New(c), t: t, started: make(chan string, 1000)}
+		defer f.ShutDown()
+		go func() {
+			for req, shutDown := f.Get(); !shutDown; req, shutDown = f.Get() {
+				f.started <- strings.TrimPrefix(req.String(), "/")
+			}
+		}()
+		test(f)
+	})
+}
+
+func keyOf(xr string) types.NamespacedName {
+	tenant, name := path.Split(xr)
+	return types.NamespacedName{Namespace: strings.TrimSuffix(tenant, "/"), Name: name}
+}
+
+func requestOf(xr string) reconcile.Request { return reconcile.Request{NamespacedName: keyOf(xr)} }
+
+func numbered(prefix string, count int) (xrs []string) {
+	for i := range count {
+		xrs = append(xrs, prefix+strconv.Itoa(i))
+	}
+	return xrs
+}
+
+func (f *fixture) notify(e Event, xrs ...string) {
+	for _, xr := range xrs {
+		f.Notify(keyOf(xr), e)
+		synctest.Wait()
+	}
+}
+
+// take returns the XRs that have started since the last call.
+func (f *fixture) take() (xrs []string) {
+	synctest.Wait()
+	for len(f.started) > 0 {
+		xrs = append(xrs, <-f.started)
+	}
+	return xrs
+}
+
+func (f *fixture) expect(want ...string) {
+	f.t.Helper()
+	if got := f.take(); !slices.Equal(got, want) {
+		f.t.Fatalf("%v started, want %v", got, want)
+	}
+}
+
+// expectOneByOne finishes each XR after it has started alone.
+func (f *fixture) expectOneByOne(xrs ...string) {
+	f.t.Helper()
+	for _, xr := range xrs {
+		f.expect(xr)
+		f.Done(requestOf(xr))
+	}
+	f.expect()
+}
+
+func (f *fixture) expectAfter(wait time.Duration, xr string) {
+	f.t.Helper()
+	<-time.After(wait - 1)
+	f.expect()
+	<-time.After(1)
+	f.expect(xr)
+}
+
+// yield starts the XRs, and makes each yield for the turn.
+func (f *fixture) yield(e Event, turn Turn, xrs ...string) {
+	f.t.Helper()
+	for _, xr := range xrs {
+		f.notify(e, xr)
+		f.expect(xr)
+		f.Yield(keyOf(xr), turn)
+		f.Forget(requestOf(xr))
+		f.Done(requestOf(xr))
+	}
+}
+
+func (f *fixture) holdTurn(xr string) {
+	f.t.Helper()
+	f.yield(bulk, Turn{}, xr)
+	f.expect(xr)
+}
+
+func TestOnlyRedundantRequestsAreDropped(t *testing.T) {
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		f.notify(bulk, "running", "a", "b", "promoted", "b", "a", "running")
+		f.notify(urgent, "promoted")
+		f.expectOneByOne("running", "promoted", "a", "b", "running")
+		if len(f.items) > 0 {
+			f.t.Errorf("an idle queue has %d items", len(f.items))
+		}
+	})
+}
+
+func TestBulkWorkFinishesDuringUrgentEvents(t *testing.T) {
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		f.notify(bulk, "a", "b", "c")
+		f.notify(urgent, numbered("", 9)...)
+		f.expectOneByOne("a", "0", "1", "2", "3", "b", "4", "5", "6", "7", "c", "8")
+	})
+}
+
+func TestTenantsAreServedRoundRobin(t *testing.T) {
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		f.notify(bulk, "first", "a/0", "a/1", "a/2", "a/3", "b/0", "b/1")
+		f.expectOneByOne("first", "a/0", "b/0", "a/1", "b/1", "a/2", "a/3")
+	})
+}
+
+func TestBusyTenantLeavesWorkersForOthers(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		for i, want := range []int{TenantShare(32), 6, 2} {
+			f.notify(urgent, numbered(strconv.Itoa(i)+"/", 100)...)
+			if got := len(f.take()); got != want {
+				f.t.Errorf("tenant %d got %d workers, want %d", i, got, want)
+			}
+		}
+	})
+}
+
+func TestBulkWorkLeavesAWorkerForAnEdit(t *testing.T) {
+	for _, tenant := range []string{"", "team/"} {
+		withQueue(t, Config{Workers: 32}, func(f *fixture) {
+			f.notify(bulk, numbered(tenant, 100)...)
+			f.take()
+			f.notify(urgent, tenant+"99")
+			f.expect(tenant + "99")
+		})
+	}
+}
+
+func TestXRHasTheEarliestTimeAndTheHighestPriority(t *testing.T) {
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		f.notify(Event{Change: Required, IntervalLeft: time.Minute}, "xr")
+		f.AddAfter(requestOf("xr"), time.Second)
+		f.AddAfter(requestOf("xr"), 2*time.Second)
+		if unfinished := f.Unfinished(); len(unfinished) > 0 {
+			f.t.Errorf("timers count as unfinished: %v", unfinished)
+		}
+		f.expectAfter(time.Second, "xr")
+		if f.IsBulk(keyOf("xr")) || !f.Due(keyOf("xr")).Equal(time.Now()) {
+			f.t.Error("the XR is not urgent, or was due earlier")
+		}
+		f.Done(requestOf("xr"))
+		<-time.After(time.Hour)
+		f.expect()
+	})
+}
+
+func TestBurstEndsAtItsFirstDeadline(t *testing.T) {
+	progress := Event{Change: Progress, MaxBurstDelay: DefaultMaxBurstDelay}
+	for change, wait := range map[Change]time.Duration{Progress: DefaultMaxBurstDelay - time.Second, Composed: burstWindow} {
+		withQueue(t, Config{Workers: 1}, func(f *fixture) {
+			f.notify(progress, "a/xr")
+			<-time.After(time.Second)
+			f.notify(Event{Change: change, MaxBurstDelay: DefaultMaxBurstDelay}, "a/xr")
+			f.notify(progress, "a/xr")
+			if f.Unfinished()["a"] != 1 {
+				f.t.Error("the burst does not count as unfinished")
+			}
+			f.expectAfter(wait, "a/xr")
+		})
+	}
+}
+
+func TestOnlyAnotherClientsEditPromotesRunningBulkWork(t *testing.T) {
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		f.notify(bulk, "xr")
+		for _, writer := range []*Writer{f.Writer(keyOf("xr")), nil} {
+			f.notify(Event{Change: XREdited, Writer: writer}, "xr")
+			if got := f.IsBulk(keyOf("xr")); got != (writer != nil) {
+				f.t.Errorf("IsBulk is %t after a write of %v", got, writer)
+			}
+		}
+	})
+}
+
+func TestUsersChangeIsFollowedUntilTheXRIsReady(t *testing.T) {
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		key := keyOf("xr")
+		expectNextChange := func(wantBulk bool) {
+			f.t.Helper()
+			f.notify(Event{Change: Composed}, "xr")
+			f.Done(requestOf("xr"))
+			f.take()
+			if got := f.IsBulk(key); got != wantBulk {
+				f.t.Errorf("IsBulk is %t", got)
+			}
+		}
+		f.notify(bulk, "xr")
+		f.notify(Event{Change: XREdited}, "xr")
+		f.MarkReady(key) // This reconcile has not seen the edit.
+		expectNextChange(false)
+		expectNextChange(false)
+		f.MarkReady(key)
+		expectNextChange(true)
+	})
+}
+
+func TestLargeXRsAreLimitedForEachTenant(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.notify(urgent, "a/large0", "a/large1", "a/large2", "a/small", "b/large0")
+		f.expect("a/large0", "a/large1", "a/small", "b/large0")
+		f.Done(requestOf("a/large0"))
+		f.expect("a/large2")
+	})
+}
+
+func TestXRsGetTheTurnInTheFairOrder(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.holdTurn("holder")
+		f.yield(bulk, Turn{}, "a/0", "a/1", "b/0", "promoted")
+		f.yield(urgent, Turn{}, "new")
+		f.notify(bulk, "a/0")
+		f.notify(urgent, "promoted")
+		f.expect()
+		if !f.IsAllocating(keyOf("a/0")) || !f.IsAllocating(keyOf("holder")) || f.IsBulk(keyOf("holder")) {
+			f.t.Error("both XRs must count as allocating, and the holder's calls must not wait")
+		}
+
+		f.yield(bulk, Turn{Namespace: "other"}, "other/xr")
+		f.expectOneByOne("other/xr")
+
+		f.Done(requestOf("holder"))
+		f.expectOneByOne("new", "promoted", "a/0", "b/0", "a/1")
+		if len(f.gates) > 0 {
+			f.t.Errorf("an idle queue has %d gates", len(f.gates))
+		}
+	})
+}
+
+func TestXRThatYieldsKeepsItsTimeAndBackoff(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.holdTurn("holder")
+		due := time.Now()
+		f.AddRateLimited(requestOf("xr"))
+		f.yield(bulk, Turn{}, "xr")
+		<-time.After(time.Minute)
+		f.Done(requestOf("holder"))
+		f.expect("xr")
+		if !f.Due(keyOf("xr")).Equal(due) || f.NumRequeues(requestOf("xr")) != 1 {
+			f.t.Errorf("got the due time %s and %d failures", f.Due(keyOf("xr")), f.NumRequeues(requestOf("xr")))
+		}
+	})
+}
+
+func TestPostponedXRKeepsItsPriorityAndNeedsItsTurnAgain(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.yield(urgent, Turn{}, "xr")
+		f.expect("xr")
+		f.Postpone(keyOf("xr"), time.Hour)
+		f.Done(requestOf("xr"))
+		f.holdTurn("holder")
+		f.yield(bulk, Turn{}, "other")
+		f.notify(bulk, "xr")
+		f.expect()
+		f.Done(requestOf("holder"))
+		f.expectOneByOne("xr", "other")
+	})
+}
+
+func TestDeletedXRStopsWaitingForTheTurn(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.holdTurn("holder")
+		f.yield(bulk, Turn{}, "waiting")
+		f.notify(bulk, "running")
+		f.notify(Event{Change: XRDeleted}, "waiting", "running")
+		f.Yield(keyOf("running"), Turn{})
+		f.Done(requestOf("running"))
+		f.expect("running", "waiting", "running")
+	})
+}
+
+func TestTurnWaitsForAbandonedWrites(t *testing.T) {
+	withQueue(t, Config{Workers: 32, HasPredecessor: true}, func(f *fixture) {
+		f.yield(bulk, Turn{}, "a", "b")
+		f.expectAfter(abandonedWriteDelay, "a")
+		f.ExtendTurn(keyOf("a"))
+		f.Done(requestOf("a"))
+		f.expectAfter(abandonedWriteDelay, "b")
+	})
+}

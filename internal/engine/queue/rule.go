@@ -1,0 +1,117 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package queue
+
+import "time"
+
+// The two priorities are values of controller-runtime's reconcile.Result.Priority.
+const (
+	// Urgent is for a user's change, and for events that concern few XRs.
+	Urgent = 0
+	// Bulk is for all other work. It has one level, so that no part of it can starve another.
+	Bulk = -100
+)
+
+const (
+	// DefaultMaxBurstDelay is the operator's default for Event.MaxBurstDelay.
+	DefaultMaxBurstDelay = 5 * time.Second
+	// burstWindow is how long an ordinary change waits for further changes.
+	burstWindow = 100 * time.Millisecond
+	// maxUrgentFanOut is the most XRs that one event makes urgent.
+	maxUrgentFanOut = 16
+	// followLimit is how long the queue follows a user's change that does not become ready. It
+	// covers the creation of a typical cloud database.
+	followLimit = 15 * time.Minute
+)
+
+// A Change is what an event means to one XR.
+type Change uint8
+
+const (
+	// Recheck has no changed object, as after the initial list.
+	Recheck Change = iota
+	// XREdited is the creation of the XR, or a change to its spec or metadata.
+	XREdited
+	// XRDeleted is the start or the end of the XR's deletion.
+	XRDeleted
+	// XRStatus is any other change to the XR.
+	XRStatus
+	// Required is a change to an input that the XR does not control, including its Composition.
+	Required
+	// Setback means that a composed resource has failed, has drifted or is deleted.
+	Setback
+	// Progress is a write to a new composed resource that is not ready yet.
+	Progress
+	// Composed is any other change to a composed resource.
+	Composed
+)
+
+// An Event is a reason to reconcile one XR.
+type Event struct {
+	Change Change
+	// FanOut is the number of XRs that receive the event.
+	FanOut int
+	// Writer is the reconcile that caused the event, or nil if the operator did not.
+	Writer *Writer
+	// Echo is true if Writer is a reconcile of this XR.
+	Echo bool
+
+	// MaxBurstDelay limits how long the event waits to share a reconcile with later ones.
+	MaxBurstDelay time.Duration
+	// IntervalLeft is the remainder of a WatchPolicy's minInterval, and BreakerDelay is the delay
+	// that the XR's circuit breaker imposes.
+	IntervalLeft, BreakerDelay time.Duration
+}
+
+// A Decision says when to reconcile an XR for one event.
+type Decision struct {
+	Due      time.Time
+	Priority int
+	// FollowUntil is when the events of the XR's resources stop being urgent, unless the XR is ready
+	// earlier. It is zero or in the past if the queue follows no user's change to the XR.
+	FollowUntil time.Time
+}
+
+// Schedule decides on an event that arrives now. followUntil is that of the XR's last Decision, or
+// zero if the XR has been ready since. The due time and the priority are independent.
+//
+// Timers and retries are no events. A reconcile requests them in its result: as Bulk, or with its
+// own priority after a conflict.
+func Schedule(e Event, now, followUntil time.Time) Decision {
+	d := Decision{Due: now.Add(max(e.burstDelay(), e.throttleDelay())), FollowUntil: followUntil}
+	changesXR := e.Change == XREdited || e.Change == XRDeleted
+	changesResource := e.Change == Setback || e.Change == Progress || e.Change == Composed
+	switch {
+	case changesXR && e.Writer == nil:
+		d.Priority = Urgent
+		d.FollowUntil = now.Add(followLimit)
+	case changesXR && !e.Echo && now.Before(e.Writer.FollowUntil):
+		// A claim or a parent XR passes a user's change on.
+		d.Priority = Urgent
+		d.FollowUntil = e.Writer.FollowUntil
+	case changesResource && now.Before(followUntil):
+		d.Priority = Urgent
+	case e.FanOut > maxUrgentFanOut:
+		d.Priority = Bulk
+	case e.Writer != nil:
+		d.Priority = e.Writer.Priority
+	case e.Change == Required, e.Change == Setback:
+		d.Priority = Urgent
+	default:
+		d.Priority = Bulk
+	}
+	return d
+}
+
+func (e Event) burstDelay() time.Duration {
+	switch {
+	case e.Change == Progress:
+		return e.MaxBurstDelay
+	case e.Change == Composed, e.Change == XRStatus, e.Change == XREdited && e.Echo:
+		return min(burstWindow, e.MaxBurstDelay)
+	}
+	return 0
+}
+
+func (e Event) throttleDelay() time.Duration { return max(e.IntervalLeft, e.BreakerDelay) }

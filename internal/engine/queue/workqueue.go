@@ -1,0 +1,85 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package queue
+
+import (
+	"time"
+
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+)
+
+// controller-runtime's workers use a Queue through this interface. Its own implementation has an
+// order that cannot be changed.
+var _ priorityqueue.PriorityQueue[reconcile.Request] = &Queue{}
+
+// AddWithOpts adds a timer or a retry. The default priority is Bulk, and RateLimited overrides After.
+func (q *Queue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.Request) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.shutDown {
+		return
+	}
+	for _, req := range requests {
+		if o.RateLimited {
+			o.After = q.backoff.When(req)
+		}
+		q.metrics.retries.Inc()
+		q.addLocked(q.itemLocked(req.NamespacedName), request{due: time.Now().Add(o.After), priority: ptr.Deref(o.Priority, Bulk)})
+	}
+}
+
+// Forget resets the XR's backoff, unless it waits for a turn. A reconcile that yields has not succeeded.
+func (q *Queue) Forget(req reconcile.Request) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if it, ok := q.items[req.NamespacedName]; !ok || !it.awaitsTurn() {
+		q.backoff.Forget(req)
+	}
+}
+
+// Add implements priorityqueue.PriorityQueue.
+func (q *Queue) Add(req reconcile.Request) { q.AddAfter(req, 0) }
+
+// AddAfter implements priorityqueue.PriorityQueue.
+func (q *Queue) AddAfter(req reconcile.Request, after time.Duration) {
+	q.AddWithOpts(priorityqueue.AddOpts{After: after}, req)
+}
+
+// AddRateLimited implements priorityqueue.PriorityQueue.
+func (q *Queue) AddRateLimited(req reconcile.Request) {
+	q.AddWithOpts(priorityqueue.AddOpts{RateLimited: true}, req)
+}
+
+// NumRequeues implements priorityqueue.PriorityQueue.
+func (q *Queue) NumRequeues(req reconcile.Request) int { return q.backoff.NumRequeues(req) }
+
+// Get implements priorityqueue.PriorityQueue.
+func (q *Queue) Get() (req reconcile.Request, shutDown bool) {
+	req, _, shutDown = q.GetWithPriority()
+	return req, shutDown
+}
+
+// Len returns the number of XRs that are due and wait for a worker or at a gate, in linear time.
+func (q *Queue) Len() (waiting int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, it := range q.items {
+		if it.line != nil {
+			waiting++
+		}
+	}
+	return waiting
+}
+
+// ShutDownWithDrain is the same as ShutDown, because the controller waits for its workers.
+func (q *Queue) ShutDownWithDrain() { q.ShutDown() }
+
+// ShuttingDown implements priorityqueue.PriorityQueue.
+func (q *Queue) ShuttingDown() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.shutDown
+}
