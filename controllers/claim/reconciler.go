@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -24,6 +25,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
@@ -157,7 +159,7 @@ func (s *scope) requeueStale(ctx context.Context, name string) (reconcile.Result
 			s.handle.Wrote(stored)
 		}
 	}
-	return reconcile.Result{RequeueAfter: apply.StaleCacheTimeout, Priority: ptr.To(engine.PriorityLow)}, nil
+	return reconcile.Result{RequeueAfter: apply.StaleCacheTimeout, Priority: ptr.To(queue.Bulk)}, nil
 }
 
 // reconcile returns the result label that applies if there is no error.
@@ -224,7 +226,8 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 	defer func() { s.handle.Finish(outcome) }()
 	if err == nil {
 		s.handle.Track(s.dependencies, nil)
-		return reconcile.Result{RequeueAfter: wait.Jitter(s.config.SyncInterval/2, 1), Priority: ptr.To(engine.PriorityLow)}, nil
+		outcome.Ready = s.ready.Status == corev1.ConditionTrue && len(s.writes) == 0
+		return reconcile.Result{RequeueAfter: wait.Jitter(s.config.SyncInterval/2, 1), Priority: ptr.To(queue.Bulk)}, nil
 	}
 	s.handle.Fail()
 	switch {
@@ -234,12 +237,13 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 		return reconcile.Result{RequeueAfter: max(patch.RetryDelay, s.handle.Circuit().Wait)}, nil
 	case apierror.IsWatchStarting(err):
 		outcome.Result = "waiting"
-		return reconcile.Result{}, nil // the watch enqueues the claim when it syncs or fails
+		// The watch enqueues the claim when it syncs or fails, and the claim keeps its priority until then.
+		return reconcile.Result{RequeueAfter: s.config.SyncInterval}, nil
 	}
 	s.handle.MarkTracked()
 	outcome.Result = "failed"
 	if errors.Is(err, s.unreadable) {
-		return reconcile.Result{RequeueAfter: s.config.SyncInterval, Priority: ptr.To(engine.PriorityLow)}, nil // A retry cannot help.
+		return reconcile.Result{RequeueAfter: s.config.SyncInterval, Priority: ptr.To(queue.Bulk)}, nil // A retry cannot help.
 	}
 	return reconcile.Result{}, err
 }

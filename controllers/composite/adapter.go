@@ -5,9 +5,11 @@ package composite
 
 import (
 	"context"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -21,14 +23,16 @@ import (
 type controllerAdapter struct {
 	*engine.Controller
 
-	barrier    *writeBarrier
+	client     dynamic.Interface
 	selections *selectioncache.Cache
 }
 
 var _ xrController = controllerAdapter{}
 
 func (c controllerAdapter) Begin(xr types.NamespacedName) reconcileHandle {
-	return handleAdapter{c.Controller.Begin(xr), c.barrier, c.selections, map[*store.Entry]selectioncache.Decoded{}}
+	handle := c.Controller.Begin(xr)
+	turns := newTurnTaker(c.client, handle.Turn(), func() []dependency.Requirement { return c.Tracker().AllRequirements(xr) })
+	return handleAdapter{handle, turns, c.selections, map[*store.Entry]selectioncache.Decoded{}}
 }
 
 func (c controllerAdapter) Resource() (schema.GroupVersionResource, bool) {
@@ -50,7 +54,7 @@ func (c controllerAdapter) Epoch() uint64 {
 type handleAdapter struct {
 	*engine.Reconcile
 
-	barrier    *writeBarrier
+	turns      *turnTaker
 	selections *selectioncache.Cache
 	// decoded holds the composed resources that the reconcile's own goroutine has read.
 	decoded map[*store.Entry]selectioncache.Decoded
@@ -64,15 +68,15 @@ func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (p
 	if confinedTo != "" {
 		r.Reference.Namespace = confinedTo
 		return pipeline.ConfinedReader{
-			Reader: referenceReader{informer, h, r.Reference}, Namespace: confinedTo,
+			Reader: h.requiredReader(informer, r), Namespace: confinedTo,
 			MatchesElsewhere: func() bool { return informer.MatchesOutside(confinedTo, r.Reference.Labels) },
 		}, nil
 	}
 	if !informer.Kind().Namespaced {
 		r.Reference.Namespace = ""
-		return clusterReader{referenceReader{informer, h, r.Reference}}, nil
+		return clusterReader{h.requiredReader(informer, r)}, nil
 	}
-	return referenceReader{informer, h, r.Reference}, nil
+	return h.requiredReader(informer, r), nil
 }
 
 func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference) (cluster.Objects, error) {
@@ -80,5 +84,24 @@ func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference
 	if err != nil {
 		return nil, err
 	}
-	return composedReader{referenceReader{informer, h, composed}}, nil
+	consistent := h.turns.selectedKinds.Has(composed.GVK.GroupKind())
+	return composedReader{referenceReader{Informer: informer, handle: h, reference: composed, consistent: consistent}}, nil
 }
+
+// requiredReader returns the reader of a requirement whose reference has the namespace that is read.
+func (h handleAdapter) requiredReader(informer *store.Informer, r dependency.Requirement) referenceReader {
+	reader := referenceReader{Informer: informer, handle: h, reference: r.Reference}
+	if isSelector(r) {
+		h.turns.selectors = append(h.turns.selectors, r.Reference)
+		reader.consistent = h.turns.held != nil
+	}
+	return reader
+}
+
+// CatchUp also drops the results of consistent reads, because later reads must be at least as recent.
+func (h handleAdapter) CatchUp(ctx context.Context, before time.Time) (parentPending bool, err error) {
+	clear(h.turns.results)
+	return h.Reconcile.CatchUp(ctx, before)
+}
+
+func (h handleAdapter) Turns() *turnTaker { return h.turns }

@@ -12,6 +12,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 )
 
@@ -20,14 +21,14 @@ func Bursts(maxDelay time.Duration) engine.BurstOptions {
 	return engine.BurstOptions{MaxDelay: maxDelay, Classify: classifyComposed}
 }
 
-func classifyComposed(old, current *unstructured.Unstructured) engine.Change {
+func classifyComposed(old, current *unstructured.Unstructured) queue.Change {
 	switch {
 	case current == nil, old != nil && isSetback(old, current):
-		return engine.Urgent
+		return queue.Setback
 	case health.IsManaged(current) && !health.IsReady(current) && isFirstReconcile(old, current):
-		return engine.Progress
+		return queue.Progress
 	}
-	return engine.Ordinary
+	return queue.Composed
 }
 
 // isFirstReconcile reports whether a managed resource is new to its provider, which writes the metadata

@@ -13,7 +13,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 )
 
 func TestClassifyChanges(t *testing.T) {
@@ -40,23 +40,23 @@ func TestClassifyChanges(t *testing.T) {
 	}
 	for name, tc := range map[string]struct {
 		old, current string
-		want         engine.Change
+		want         queue.Change
 	}{
-		"creation":                  {"", managed, engine.Progress},
-		"creation of another kind":  {"", named, engine.Ordinary},
-		"ready at once":             {managed, managed + ready, engine.Ordinary},
-		"first metadata":            {managed, managed + named, engine.Progress},
-		"first conditions":          {managed, managed + creating, engine.Progress},
-		"later metadata":            {managed + creating, managed + creating + named, engine.Ordinary},
-		"later status":              {managed + creating, managed + withID, engine.Ordinary},
-		"status without conditions": {managed, managed + "status: {id: a}", engine.Ordinary},
-		"readiness":                 {managed + creating, managed + ready, engine.Ordinary},
-		"readiness of another kind": {creating, ready, engine.Ordinary},
-		"new failure":               {managed, managed + failing, engine.Urgent},
-		"known failure":             {failing, failing + named, engine.Ordinary},
-		"termination":               {named, "metadata: {deletionTimestamp: '2026-01-01T00:00:00Z'}", engine.Urgent},
-		"deletion":                  {named, "", engine.Urgent},
-		"drift":                     {owning("'f:a': {}, 'f:b': {}"), owning("'f:a': {}"), engine.Urgent},
+		"creation":                  {"", managed, queue.Progress},
+		"creation of another kind":  {"", named, queue.Composed},
+		"ready at once":             {managed, managed + ready, queue.Composed},
+		"first metadata":            {managed, managed + named, queue.Progress},
+		"first conditions":          {managed, managed + creating, queue.Progress},
+		"later metadata":            {managed + creating, managed + creating + named, queue.Composed},
+		"later status":              {managed + creating, managed + withID, queue.Composed},
+		"status without conditions": {managed, managed + "status: {id: a}", queue.Composed},
+		"readiness":                 {managed + creating, managed + ready, queue.Composed},
+		"readiness of another kind": {creating, ready, queue.Composed},
+		"new failure":               {managed, managed + failing, queue.Setback},
+		"known failure":             {failing, failing + named, queue.Composed},
+		"termination":               {named, "metadata: {deletionTimestamp: '2026-01-01T00:00:00Z'}", queue.Setback},
+		"deletion":                  {named, "", queue.Setback},
+		"drift":                     {owning("'f:a': {}, 'f:b': {}"), owning("'f:a': {}"), queue.Setback},
 	} {
 		if got := classifyComposed(parse(tc.old), parse(tc.current)); got != tc.want {
 			t.Errorf("%s: got class %d, want %d", name, got, tc.want)

@@ -235,6 +235,7 @@ func (f *fixture) Lag() time.Duration { return f.lag }
 func (f *fixture) Wrote(*unstructured.Unstructured) { f.lag = 0 }
 
 func (f *fixture) Circuit() engine.Circuit                       { return f.circuit }
+func (f *fixture) Turns() *turnTaker                             { return &turnTaker{} }
 func (f *fixture) IsBulk() bool                                  { return false }
 func (f *fixture) ThrottleDelay() time.Duration                  { return f.circuit.Wait }
 func (f *fixture) MarkTracked()                                  { f.settled++ }

@@ -24,6 +24,8 @@ type referenceReader struct {
 
 	handle    handleAdapter
 	reference dependency.Reference
+	// consistent reads from the API server what the informer permits; see turnTaker.
+	consistent bool
 }
 
 func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
@@ -32,14 +34,10 @@ func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unst
 
 func (r referenceReader) get(ctx context.Context, namespace, name string, decode store.DecodeFunc) (*unstructured.Unstructured, error) {
 	found, err := r.ReadWith(ctx, namespace, name, decode)
-	if err != nil || r.handle.barrier == nil || name == "" {
+	if err != nil || !r.consistent || name == "" {
 		return found, r.wrapError(err)
 	}
-	var cached []*unstructured.Unstructured
-	if found != nil {
-		cached = append(cached, found)
-	}
-	current, err := r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Name: name}, cached)
+	current, err := r.handle.turns.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Name: name})
 	if len(current) == 0 {
 		return nil, r.wrapError(err)
 	}
@@ -48,8 +46,8 @@ func (r referenceReader) get(ctx context.Context, namespace, name string, decode
 
 func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
 	found, err := r.ReadAll(ctx, namespace, match)
-	if err == nil && r.handle.barrier != nil {
-		found, err = r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Labels: match}, found)
+	if err == nil && r.consistent {
+		found, err = r.handle.turns.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Labels: match})
 	}
 	return found, r.wrapError(err)
 }
@@ -71,7 +69,7 @@ var _ pipeline.SharedReader = referenceReader{}
 // alone. Get and List handle those that need the API server or are forbidden.
 func (r referenceReader) ReadShared() (*pipeline.Resources, error) {
 	entries, covered := r.coveredEntries()
-	if !covered || !r.handle.barrier.verifies(r.reference, entries) {
+	if !covered || r.consistent {
 		return nil, nil
 	}
 	return r.handle.selections.Encode(r.reference, entries)

@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 )
 
 // Config holds the dependencies of a Reconciler. All fields are required.
@@ -46,15 +47,12 @@ type Config struct {
 	Deletions *Counter
 	// SyncInterval is the time between two resyncs of an XR.
 	SyncInterval time.Duration
-	// HasPredecessor is true if a controller, in any process, has reconciled the kind before.
-	HasPredecessor bool
 }
 
 // A Reconciler reconciles the XRs of one kind.
 type Reconciler struct {
 	config     Config
 	controller xrController
-	barrier    *writeBarrier // nil unless the controller is serial
 	stores     sharedStores
 }
 
@@ -78,6 +76,7 @@ type reconcileHandle interface {
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
 	IsBulk() bool
+	Turns() *turnTaker
 	Fail()
 	Forget()
 	Finish(outcome engine.Outcome)
@@ -85,13 +84,7 @@ type reconcileHandle interface {
 
 // NewReconciler returns the reconciler of a controller's XRs.
 func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
-	var barrier *writeBarrier
-	if controller.Serial() {
-		barrier = newWriteBarrier(config)
-	}
-	r := newReconciler(config, controllerAdapter{controller, barrier, config.Selections})
-	r.barrier = barrier
-	return r
+	return newReconciler(config, controllerAdapter{controller, config.Dynamic, config.Selections})
 }
 
 func newReconciler(config Config, c xrController) *Reconciler {
@@ -102,9 +95,6 @@ func newReconciler(config Config, c xrController) *Reconciler {
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
 // retry may help.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	if !r.barrier.wait(ctx) {
-		return reconcile.Result{}, nil
-	}
 	epoch := r.controller.Epoch() // first, so that an old XR is never paired with a new epoch
 	handle := r.controller.Begin(req.NamespacedName)
 	stored, fresh := handle.Object()
@@ -119,7 +109,6 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	logStart(ctx, cause)
 	if stored == nil {
 		handle.Forget()
-		r.barrier.reset()
 		handle.Finish(engine.Outcome{Result: report.ResultForgotten})
 		return reconcile.Result{}, nil
 	}
@@ -128,6 +117,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	state := r.attachState(handle, request.Client.XR.Before)
 	last := state.refresh
 	request.Memory = &state.memory
+	request.Client.XR.LockStatus = state.locksStatus
 	request.Refresh = r.startRefresh(&state.refresh, request.Client.XR.Before)
 	ctx, recording := r.config.History.Start(ctx, stored, describeTrigger(cause, last, request.Refresh, r.now()))
 	ctx = function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID(), IsBulk: handle.IsBulk})
@@ -159,6 +149,7 @@ func newRequest(ctx context.Context, c *cluster.Client, handle reconcileHandle, 
 	request := &composer.Request{
 		Client:     c,
 		Engine:     handle,
+		Turns:      handle.Turns(),
 		Responsive: responsiveCondition(handle.Circuit(), x.GetNamespace()),
 		Unreadable: store.CheckReadable(x.Unstructured),
 	}
@@ -200,20 +191,32 @@ func replacePlaceholder(ctx context.Context, x *cluster.XR) error {
 func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *composer.Request, o report.Outcome, triggered bool) (reconcile.Result, error) {
 	t := &request.Values
 	now := r.now()
-	writes := writesOf(request)
-	cacheStale := r.barrier.finish(&t.Results, o, writes) || t.Observed.CacheStale || t.Results.CacheStale
+	turns := handle.Turns()
+	outcome := engine.Outcome{
+		Result: o.Result, Writes: writesOf(request), Related: t.Related(), Aborted: o.IsAborted(), Forbidden: isForbidden(o.Err),
+	}
+	if o.Ending == report.Yielded {
+		outcome.Yield = turns.wanted
+		outcome.Exempt = true // The reconcile that has the turn is charged.
+		handle.Finish(outcome)
+		return reconcile.Result{}, nil
+	}
 	deadline := report.Deadline(t, now)
 	state.finish(request, o, now)
-	handle.Finish(engine.Outcome{
-		Result: o.Result, Writes: writes, Related: t.Related(), Aborted: o.IsAborted(), Forbidden: isForbidden(o.Err),
-		// A retry has its own delay, and a grace period must see every moment in which its resource is desired again.
-		Urgent: o.NeedsRetry() || !deadline.IsZero(),
-		// A new revision explains this reconcile's writes, so the circuit breaker does not count them.
-		Exempt: state.setRevision(t.Selection.Revision),
-	})
+	// A grace period must see every moment in which its resource is desired again.
+	outcome.SkipBursts = !deadline.IsZero()
+	// A new revision explains this reconcile's writes, so the circuit breaker does not count them.
+	outcome.Exempt = state.setRevision(t.Selection.Revision)
+	outcome.Ready = o.IsSynced() && len(t.Results.Wrote) == 0 && health.IsReady(request.Client.XR.Latest.Unstructured)
+	outcome.WriteUnknown = turns.held != nil && hasUnknownWrite(&t.Results, o)
+	state.locksStatus = state.locksStatus || outcome.WriteUnknown
+	handle.Finish(outcome)
+
+	// A relist may skip the state that a turn has read, in which case no event reports its end.
+	cacheStale := turns.held != nil || t.Observed.CacheStale || t.Results.CacheStale
 	result, isRetry, err := retry(handle, &t.Results, o)
 	if !isRetry {
-		result = atLowPriority(soonest(
+		result = requeueAsBulk(soonest(
 			until(t.Desired.Pipeline.Expires, now), until(deadline, now), until(o.Wake, now), until(state.refresh.nextResync, now),
 			state.refresh.untilPoll(request, now), state.untilRecheck(handle, cacheStale, triggered || len(t.Results.Wrote) == 0),
 		))

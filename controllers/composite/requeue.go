@@ -20,7 +20,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
-	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
 
@@ -48,19 +48,15 @@ func (r *Reconciler) requeueStale(ctx context.Context, handle reconcileHandle, k
 			handle.Wrote(stored)
 		}
 	}
-	result := fallbackRequeue()
-	if !handle.IsBulk() {
-		result.Priority = nil // The change keeps its high priority when the write's event arrives.
-	}
-	return result, nil
+	return fallbackRequeue(), nil
 }
 
-func atLowPriority(delay time.Duration) reconcile.Result {
-	return reconcile.Result{RequeueAfter: delay, Priority: new(engine.PriorityLow)}
+func requeueAsBulk(delay time.Duration) reconcile.Result {
+	return reconcile.Result{RequeueAfter: delay, Priority: new(queue.Bulk)}
 }
 
 // fallbackRequeue requeues an XR in case an expected event does not arrive.
-func fallbackRequeue() reconcile.Result { return atLowPriority(apply.StaleCacheTimeout) }
+func fallbackRequeue() reconcile.Result { return requeueAsBulk(apply.StaleCacheTimeout) }
 
 // retry returns the result of a reconcile that must be repeated. Errors are retried with backoff, except watch
 // errors: a watch enqueues its XRs when it recovers.
@@ -68,9 +64,9 @@ func retry(handle reconcileHandle, results *model.Results, o report.Outcome) (_ 
 	needsBackoff := o.Err != nil && !report.IsOnlyWatchErrors(o.Err)
 	switch {
 	case o.Ending == report.Deferred && needsBackoff:
-		return atLowPriority(wait.Jitter(busyRetryDelay, 1)), true, nil
+		return requeueAsBulk(wait.Jitter(busyRetryDelay, 1)), true, nil
 	case o.Ending == report.Deferred:
-		return atLowPriority(report.StatusGracePeriod), true, nil
+		return requeueAsBulk(report.StatusGracePeriod), true, nil
 	case needsBackoff && o.Ending != report.Unreadable:
 		return reconcile.Result{}, true, o.Err
 	case o.Ending == report.Outdated:

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"pgregory.net/rapid"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
 
@@ -74,11 +74,11 @@ func TestResyncsAreSpreadEvenly(t *testing.T) {
 func TestReconcileRequeue(t *testing.T) {
 	f := newFixture(t)
 	resync := untilResync(f.clock.Now(), f.app().GetUID(), time.Hour)
-	if result := f.mustReconcile(t); result.RequeueAfter != resync || result.Priority == nil || *result.Priority != engine.PriorityLow {
+	if result := f.mustReconcile(t); result.RequeueAfter != resync || result.Priority == nil || *result.Priority != queue.Bulk {
 		t.Errorf("want a resync in %s at low priority: %+v", resync, result)
 	}
 	f.annotate("crossplane.io/poll-interval", "1s")
-	if result := f.mustReconcile(t); result.RequeueAfter != time.Second || result.Priority == nil || *result.Priority != engine.PriorityLow {
+	if result := f.mustReconcile(t); result.RequeueAfter != time.Second || result.Priority == nil || *result.Priority != queue.Bulk {
 		t.Errorf("want a low-priority requeue after the 1s poll interval: %+v", result)
 	}
 	f.annotate("crossplane.io/poll-interval", "1ns")
@@ -89,7 +89,7 @@ func TestReconcileRequeue(t *testing.T) {
 	f.ttl = time.Nanosecond
 	if result := f.mustReconcile(t); result.RequeueAfter != time.Second {
 		t.Errorf("want the response TTL raised to 1s: %+v", result)
-	} else if result.Priority == nil || *result.Priority != engine.PriorityLow {
+	} else if result.Priority == nil || *result.Priority != queue.Bulk {
 		t.Errorf("want low priority for an expired response: %+v", result)
 	}
 }

@@ -34,6 +34,9 @@ type xrState struct {
 	revision string
 	// rechecks counts consecutive requeues for writes that the cache had not yet observed.
 	rechecks uint8
+	// locksStatus is true once an allocation has had an unknown outcome. The cached status may then
+	// have an allocation that the XR has given up, which no write must restore.
+	locksStatus bool
 }
 
 // sharedStores has the function that removes an XR from each store. They are safe for concurrent use.

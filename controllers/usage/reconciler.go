@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
@@ -137,7 +138,7 @@ func (s *scope) finish(ctx context.Context, err error) (reconcile.Result, error)
 		outcome.Result = "waiting"
 		err = s.report(ctx, patch.MarkStale(err))
 	}
-	result := reconcile.Result{RequeueAfter: wait.Jitter(s.SyncInterval, 0.1), Priority: ptr.To(engine.PriorityLow)}
+	result := reconcile.Result{RequeueAfter: wait.Jitter(s.SyncInterval, 0.1), Priority: ptr.To(queue.Bulk)}
 	switch {
 	case patch.IsStale(err):
 		result = reconcile.Result{RequeueAfter: patch.RetryDelay}

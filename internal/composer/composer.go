@@ -12,7 +12,8 @@
 //
 // No stage calls another. They exchange the values of package model, and reach the cluster through package
 // cluster. The driver repeats observe, run and plan if the pipeline lacked one of the XR's objects, and to verify a
-// plan before anything irreversible (verify.go). See docs/development/architecture.md.
+// plan before anything irreversible (verify.go). It executes a plan that allocates only during the XR's turn (turn.go).
+// See docs/development/architecture.md.
 package composer
 
 import (
@@ -71,6 +72,8 @@ type Request struct {
 	Client *cluster.Client
 	Engine Engine
 	Memory *Memory
+	// Turns is nil in a preview.
+	Turns Turns
 
 	// Trigger describes the event that enqueued the XR, or is zero.
 	Trigger model.Trigger

@@ -59,7 +59,7 @@ func (c *Composer) sync(ctx context.Context, r *Request) (err error) {
 }
 
 // Compose runs the stages from observe to execute, for a reconcile or a preview. The XR must have r.Values.Selection.
-// The error is redacted. For a deleting XR, it can be model.ErrOrphaned.
+// The error is redacted. For a deleting XR, it can be model.ErrOrphaned. After model.ErrYielded, nothing was executed.
 func (c *Composer) Compose(ctx context.Context, r *Request) (err error) {
 	v := &r.Values
 	if v.Job, err = r.newJob(); err != nil {
@@ -73,6 +73,9 @@ func (c *Composer) Compose(ctx context.Context, r *Request) (err error) {
 		}
 	}
 	if err == nil {
+		if err := checkTurn(ctx, r); err != nil {
+			return err
+		}
 		v.Results, err = execute.Plan(ctx, r.Client, c.Limiter, v)
 	}
 	err = syncTeardownLabels(ctx, r.Client, v, err)

@@ -11,10 +11,11 @@ import (
 	"sync"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 )
 
 // A Cause is the event that triggered a reconcile. If several events share a reconcile, mergeCauses
@@ -38,52 +39,51 @@ type Cause struct {
 	// exempt is true for events that cannot be part of an update loop: the XR's creation or
 	// deletion, or a Composition or Function change. They bypass the circuit breaker.
 	exempt bool
-	// byUser is true if the XR's spec or annotations changed, possibly by a user's edit. The
-	// circuit breaker treats such events as unrelated to a loop.
-	byUser bool
+	// editsSpec is true if the XR's spec or annotations changed. The circuit breaker treats such
+	// events as unrelated to a loop.
+	editsSpec bool
 
-	// editVersion is the XR's resource version if its spec or metadata changed.
-	editVersion string
-	// forOwner classifies the event for owner. For any other XR, it is Urgent.
-	forOwner Change
+	// version is the object's resource version or queue.VersionDeleted. It is empty for an event from
+	// outside the engine.
+	version string
+	// forOwner classifies the event for owner. For any other XR, it is queue.Required.
+	forOwner queue.Change
 }
 
 func (c *Controller) causeOf(kind schema.GroupVersionKind, old, current *unstructured.Unstructured) *Cause {
 	obj := cmp.Or(current, old)
-	return &Cause{
+	cause := &Cause{
 		Kind: kind, Object: nameOf(obj), Created: old == nil, Deleted: current == nil,
-		at: c.engine.clock.Now(), owner: controllerOf(obj),
+		at: c.engine.clock.Now(), version: obj.GetResourceVersion(),
 	}
+	startsDeletion := old != nil && old.GetDeletionTimestamp() == nil && obj.GetDeletionTimestamp() != nil
+	if cause.Deleted || startsDeletion {
+		cause.version = queue.VersionDeleted
+	}
+	return cause
 }
 
 // Time returns when the first of the coalesced events arrived.
 func (c *Cause) Time() time.Time { return c.at }
-
-// controllerOf returns the name of the object's controller, with the object's namespace. The kind
-// is ignored: a mix-up needs a same-named XR of another kind that also depends on the object.
-func controllerOf(obj *unstructured.Unstructured) types.NamespacedName {
-	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
-		return types.NamespacedName{Namespace: obj.GetNamespace(), Name: owner.Name}
-	}
-	return types.NamespacedName{}
-}
 
 // causeOnXR returns the cause for an event on an XR itself.
 func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 	cause := c.causeOf(c.kind, old, current)
 	cause.owner = cause.Object
 	switch {
-	case old == nil || current == nil || old.GetUID() != current.GetUID():
+	case cause.version == queue.VersionDeleted:
+		cause.forOwner = queue.XRDeleted
 		cause.exempt = true
-	case current.GetDeletionTimestamp() != nil && old.GetDeletionTimestamp() == nil:
+	case old == nil || old.GetUID() != current.GetUID():
+		cause.forOwner = queue.XREdited
 		cause.exempt = true
+	case old.GetGeneration() != current.GetGeneration() || !maps.Equal(old.GetAnnotations(), current.GetAnnotations()):
+		cause.forOwner = queue.XREdited
+		cause.editsSpec = true
+	case !reflect.DeepEqual(metadataOf(old), metadataOf(current)):
+		cause.forOwner = queue.XREdited
 	default:
-		cause.byUser = old.GetGeneration() != current.GetGeneration() ||
-			!maps.Equal(old.GetAnnotations(), current.GetAnnotations())
-		cause.forOwner = Ordinary
-		if cause.byUser || !reflect.DeepEqual(metadataOf(old), metadataOf(current)) {
-			cause.editVersion = current.GetResourceVersion()
-		}
+		cause.forOwner = queue.XRStatus
 	}
 	return cause
 }
@@ -92,17 +92,17 @@ func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 // reconcile that no event triggered (c is nil) is not charged.
 func (c *Cause) isChargeable() bool { return c != nil && !c.exempt }
 
-// isOwnedBy reports whether the event is on the XR or on an object that it controls, and is not exempt.
+// isOwnedBy reports whether the event is on the XR or on an object that it controls.
 func (c *Cause) isOwnedBy(xr types.NamespacedName) bool {
 	inScope := xr.Namespace == "" || c.owner.Namespace == xr.Namespace
-	return !c.exempt && c.owner.Name == xr.Name && inScope
+	return c.owner.Name == xr.Name && inScope
 }
 
-func (c *Cause) changeFor(xr types.NamespacedName) Change {
+func (c *Cause) changeFor(xr types.NamespacedName) queue.Change {
 	if c.isOwnedBy(xr) {
 		return c.forOwner
 	}
-	return Urgent
+	return queue.Required
 }
 
 // String returns "Kind namespace/name", or "Kind name" for a cluster-scoped object.
@@ -123,59 +123,33 @@ func (c *Cause) Describe(namespace string) string {
 	return c.String()
 }
 
-// EnqueueForChange enqueues XRs for a change to an object that is watched outside the engine, such
-// as a Composition. It bypasses the circuit breaker, because a new revision may fix an update loop.
-func (c *Controller) EnqueueForChange(kind schema.GroupVersionKind, object types.NamespacedName, xrs ...types.NamespacedName) {
-	c.trigger(&Cause{Kind: kind, Object: object, at: c.engine.clock.Now(), exempt: true}, xrs...)
-}
-
-// trigger records the cause and enqueues the XRs.
-func (c *Controller) trigger(cause *Cause, xrs ...types.NamespacedName) {
-	c.causes.add(cause, xrs...)
-	c.enqueueFor(cause, xrs)
-}
-
 // Cause returns and clears the XR's pending cause. Call it once, before other reads. It returns
 // nil if no event triggered the reconcile: at startup, after an informer sync, or on a requeue.
 func (r *Reconcile) Cause() *Cause {
 	c := r.controller
-	cause, waited := c.startCause(r.key)
+	cause := c.startCause(r.key)
 	r.cause = cause
 	if cause == nil {
 		return nil
 	}
 	now := c.engine.clock.Now()
-	if !r.Circuit().Open { // The delays of throttling and of bursts are intentional.
-		c.metrics.latency.Observe(max(0, now.Sub(cause.at)-waited).Seconds())
-	}
+	// A timer can have made the XR due before the event.
+	c.metrics.latency.Observe(min(now.Sub(c.queue.Due(r.key)), now.Sub(cause.at)).Seconds())
 	if cause.minInterval > 0 {
 		c.recordTriggered(r.key, cause, now)
 	}
 	return cause
 }
 
-// startCause moves the XR's pending cause to its state, where it stays until finishCause. It also
-// returns how long the XR has waited for a burst.
-func (c *Controller) startCause(xr types.NamespacedName) (cause *Cause, waited time.Duration) {
+// startCause moves the XR's pending cause to its state, where it stays until Finish.
+func (c *Controller) startCause(xr types.NamespacedName) *Cause {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	cause = c.causes.take(xr)
+	cause := c.causes.take(xr)
 	if state, ok := c.states[xr]; ok {
 		state.runningCause = cause
-		waited = state.pending.waited
 	}
-	return cause, waited
-}
-
-func (c *Controller) finishCause(xr types.NamespacedName, aborted bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if state, ok := c.states[xr]; ok {
-		state.runningCause = nil
-		if !aborted {
-			state.finished = true
-		}
-	}
+	return cause
 }
 
 // unfinishedCauses returns the causes of the XR's next and current reconciles. Each may be nil.
@@ -242,7 +216,8 @@ func mergeCauses(xr types.NamespacedName, earlier, later *Cause) *Cause {
 	}
 	// The creation can be the later event, because other handlers can find a new XR in the store.
 	createsXR := later.Created && later.exempt
-	isFirstUnowned := earlier.isOwnedBy(xr) && !later.isOwnedBy(xr)
+	mayBeEcho := func(c *Cause) bool { return c.isOwnedBy(xr) && !c.exempt }
+	isFirstUnowned := mayBeEcho(earlier) && !mayBeEcho(later)
 	if !createsXR && !isFirstUnowned {
 		return earlier
 	}

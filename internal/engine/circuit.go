@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
@@ -81,7 +82,7 @@ func (c *Controller) recordWrites(xr types.NamespacedName, cause *Cause, writes 
 	}
 	closes := state.breaker.ClosesAt()
 	c.mu.Unlock()
-	c.addAfter(max(time.Millisecond, closes.Sub(now)), PriorityLow, xr)
+	c.queue.AddAfter(reconcile.Request{NamespacedName: xr}, max(time.Millisecond, closes.Sub(now)))
 }
 
 func (c *Controller) chargeLocked(state *objectState, cause *Cause, writes []dependency.Write, now time.Time) {
@@ -150,7 +151,7 @@ func (state *objectState) breakerDelay(cause *Cause, now time.Time) time.Duratio
 		return state.breaker.Wait(now)
 	case cause.exempt:
 		return 0
-	case cause.byUser, !state.breaker.IsLooping(breaker.Object{Kind: cause.Kind, Name: cause.Object}):
+	case cause.editsSpec, !state.breaker.IsLooping(breaker.Object{Kind: cause.Kind, Name: cause.Object}):
 		return state.breaker.ShortWait(now)
 	}
 	return state.breaker.Wait(now)

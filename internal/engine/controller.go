@@ -15,15 +15,14 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
@@ -31,8 +30,8 @@ import (
 type ControllerOptions struct {
 	Kind                    schema.GroupVersionKind
 	MaxConcurrentReconciles int
-	// Serial runs a single worker, regardless of MaxConcurrentReconciles.
-	Serial bool
+	// HasPredecessor is true if a controller, in any process, has reconciled the kind before.
+	HasPredecessor bool
 	// Hash digests the parts of an object that its reconcile depends on. An update is ignored if
 	// its hash equals that of the object last reconciled. Required; called concurrently.
 	Hash func(*unstructured.Unstructured) uint64
@@ -64,15 +63,13 @@ type ChangeHandler func(dependents []types.NamespacedName, policy *store.Policy,
 //
 //  1. A watch calls onXR for an event on an XR, and onDependency for an event on any object that
 //     XRs may compose or require. These find the affected XRs.
-//  2. trigger records the event as their Cause, and enqueues them with a priority and a delay.
+//  2. trigger records the event as their Cause, and passes it to the queue.
 //  3. A worker takes an XR from the queue, and calls the reconciler through wrap.
 //  4. The reconciler records the XR's dependencies through a Reconcile, for step 1.
 type Controller struct {
 	id      ID
 	hash    func(*unstructured.Unstructured) uint64
 	kind    schema.GroupVersionKind
-	serial  bool
-	workers int
 	bursts  BurstOptions
 	tracker *dependency.Tracker
 	engine  *Engine
@@ -90,17 +87,14 @@ type Controller struct {
 	inFlight *semaphore.Weighted
 	// stopping is true once a stop has been requested. Guarded by Engine.mu.
 	stopping bool
-	// queue may be used once queueReady is closed.
-	queue      *fairQueue
-	queueReady chan struct{}
+	queue    *queue.Queue
 	// syncedInformer is the XR informer that synced last, or nil. Unlike lastInformer, it takes no
 	// lock, so the queue can use it.
 	syncedInformer atomic.Pointer[store.Informer]
 
 	metrics   controllerMetrics
-	causes    causes          // why each queued XR was enqueued
-	forbidden forbiddenSet    // XRs to retry when permissions change
-	large     largeReconciles // limits concurrent reconciles of large XRs
+	causes    causes       // why each queued XR was enqueued
+	forbidden forbiddenSet // XRs to retry when permissions change
 
 	mu           sync.Mutex // guards the fields below
 	states       map[types.NamespacedName]*objectState
@@ -127,10 +121,8 @@ type objectState struct {
 	tracked bool
 	// skipsPipeline is true if the XR is being deleted and no longer runs its pipeline.
 	skipsPipeline bool
-	// bulk is true if the latest reconcile started at low priority.
-	bulk bool
-	// inProgress is true from recordPriority until the reconcile returns.
-	inProgress bool
+	// skipsBursts is true if events must not wait for others until the next reconcile starts.
+	skipsBursts bool
 	// finished is true once a reconcile has ended without being aborted.
 	finished bool
 	// lastTriggeredByKind is when an event of each kind last started a reconcile. It has only the
@@ -140,8 +132,6 @@ type objectState struct {
 	breaker *breaker.Breaker
 	// dependencies is the number of references after the last successful reconcile.
 	dependencies int
-	// pending describes the events since the last reconcile started.
-	pending pendingChanges
 	// related is the Outcome.Related of the last reconcile.
 	related []dependency.Reference
 
@@ -160,34 +150,30 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		onObjectsChange:    o.OnObjectsChange,
 		heldDeletions:      o.HeldDeletions,
 		kind:               o.Kind,
-		serial:             o.Serial,
-		workers:            max(1, o.MaxConcurrentReconciles),
 		bursts:             o.Bursts,
 		engine:             e,
 		log:                e.log.WithValues("controller", id.String()),
 		done:               make(chan struct{}),
 		inFlight:           newInFlight(),
-		queueReady:         make(chan struct{}),
 		states:             map[types.NamespacedName]*objectState{},
 	}
-	if o.Serial {
-		c.workers = 1
-	}
+	c.queue = queue.New(queue.Config{
+		Name: id.String(), Workers: max(1, o.MaxConcurrentReconciles), Describe: c.describe, Backoff: o.RateLimiter, HasPredecessor: o.HasPredecessor,
+	})
 	return c
 }
 
 // build creates the controller-runtime controller and returns its Start method.
 func (c *Controller) build(o ControllerOptions) (func(context.Context) error, error) {
-	queue := func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
-		return newQueue(name, limiter, c.workers, c.tenantOf, c.burstDelay)
+	ownQueue := func(string, workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
+		return c.queue
 	}
 	inner, err := controller.NewUnmanaged(c.id.String(), controller.Options{
 		// The name is reused when an XRD is recreated.
 		SkipNameValidation:      ptr.To(true),
-		MaxConcurrentReconciles: c.workers,
-		RateLimiter:             o.RateLimiter,
+		MaxConcurrentReconciles: max(1, o.MaxConcurrentReconciles),
 		Reconciler:              c.wrap(o.Reconciler(c)),
-		NewQueue:                queue,
+		NewQueue:                ownQueue,
 		ReconciliationTimeout:   o.ReconciliationTimeout,
 		RecoverPanic:            ptr.To(true),
 		Logger:                  c.engine.log,
@@ -195,19 +181,11 @@ func (c *Controller) build(o ControllerOptions) (func(context.Context) error, er
 	if err != nil {
 		return nil, err
 	}
-	// controller-runtime creates the queue when it starts, and passes it only to sources.
-	captureQueue := source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
-		c.queue = q.(*fairQueue)
-		close(c.queueReady)
-		return nil
-	})
-	if err := inner.Watch(captureQueue); err != nil {
-		return nil, err
-	}
 	return inner.Start, nil
 }
 
-// wrap adds the controller's bookkeeping to a reconciler, and sets the priority of its requeues.
+// wrap adds the controller's bookkeeping to a reconciler. A retry after an error is bulk work. Any
+// other requeue without a priority keeps that of the reconcile.
 func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		if !c.inFlight.TryAcquire(1) {
@@ -216,31 +194,19 @@ func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 		}
 		defer c.inFlight.Release(1)
 
-		releaseLarge, admitted := c.limitLarge(req)
-		if !admitted {
-			return reconcile.Result{RequeueAfter: wait.Jitter(largeRetryDelay, 3), Priority: ptr.To(PriorityLow)}, nil
-		}
-		defer releaseLarge()
-
 		// Finish needs to know whether permissions changed during the reconcile.
 		unregister := c.forbidden.begin(req.NamespacedName)
 		defer unregister()
 
-		// A user's edit that arrives during a reconcile of low priority is promoted when it ends.
-		c.recordPriority(req)
-		defer c.promoteUserEdit(req.NamespacedName)
-
+		ctx = context.WithValue(ctx, reconciledKey{}, reconciled{c, req.NamespacedName})
 		result, err := r.Reconcile(ctx, req)
 		if err == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			// The reconciler may have taken the timeout for a shutdown, and requested no retry.
 			result = reconcile.Result{}
 			err = context.Cause(ctx)
 		}
-		switch {
-		case err != nil:
-			result.Priority = ptr.To(PriorityLow)
-		case result.Priority == nil:
-			result.Priority = ptr.To(priorityHigh)
+		if err != nil {
+			result.Priority = ptr.To(queue.Bulk)
 		}
 		return result, err
 	})
@@ -252,19 +218,10 @@ func (c *Controller) Name() string { return c.id.Name }
 // Kind returns the kind of the XRs that the controller reconciles.
 func (c *Controller) Kind() schema.GroupVersionKind { return c.kind }
 
-// Serial reports whether the controller was started with ControllerOptions.Serial.
-func (c *Controller) Serial() bool { return c.serial }
-
 // Tracker returns the controller's dependency tracker.
 func (c *Controller) Tracker() *dependency.Tracker { return c.tracker }
 
-// Enqueue requests a reconcile of each XR, without a cause and without throttling.
-func (c *Controller) Enqueue(xrs ...types.NamespacedName) {
-	c.flushBursts(xrs...)
-	c.add(fanOutPriority(len(xrs)), xrs...)
-}
-
-// enqueueAll enqueues every XR at low priority. This includes XRs that have state but no longer
+// enqueueAll enqueues every XR as bulk work. This includes XRs that have state but no longer
 // exist: they may have been deleted while the watch was down, and only a reconcile cleans them up.
 func (c *Controller) enqueueAll(informer *store.Informer) {
 	c.syncedInformer.Store(informer)
@@ -273,11 +230,9 @@ func (c *Controller) enqueueAll(informer *store.Informer) {
 	for _, obj := range informer.Entries("", nil) {
 		present[obj.Key()] = obj.GetUID()
 	}
-	for _, name := range c.untrackDeleted(present) {
-		c.add(PriorityLow, name)
-	}
+	c.recheck(c.untrackDeleted(present)...)
 	for name := range present {
-		c.add(PriorityLow, name)
+		c.recheck(name)
 	}
 }
 
@@ -350,9 +305,8 @@ func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Pol
 		if c.onDependencyChange != nil {
 			c.onDependencyChange(group.xrs, group.policy, old, current)
 		}
-		cause := c.causeOf(gvk, old, current)
+		cause := c.causeOnDependency(gvk, event)
 		cause.minInterval = group.policy.MinInterval
-		cause.forOwner = c.classifyComposed(event)
 		c.trigger(cause, group.xrs...)
 		matched = true
 	}

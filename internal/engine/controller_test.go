@@ -46,6 +46,15 @@ func startController(t *testing.T, e *Engine, id ID, r reconcile.Func) *Controll
 	return c
 }
 
+// newQueuedController returns a controller that has a queue but no workers.
+func newQueuedController(t *testing.T) *Controller {
+	t.Helper()
+	c := newController(newOfflineEngine(t), CompositeID(t.Name()), ControllerOptions{})
+	c.metrics = c.engine.metrics.forController(c.id.String())
+	t.Cleanup(c.queue.ShutDown)
+	return c
+}
+
 func noopReconcile(context.Context, reconcile.Request) (reconcile.Result, error) {
 	return reconcile.Result{}, nil
 }
@@ -142,7 +151,7 @@ func TestStartsAndStopsAreCounted(t *testing.T) {
 func TestEventWithoutDependentsDecodesNoObject(t *testing.T) {
 	const keys = 1000
 	kind := schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}
-	c := newQueuedController(t, nil)
+	c := newQueuedController(t)
 	c.tracker = dependency.NewRegistry().Tracker(t.Name())
 	c.tracker.Track(types.NamespacedName{Name: "xr"}, []dependency.Reference{{GVK: kind, Name: "composed"}},
 		[]dependency.Requirement{{Reference: dependency.Reference{GVK: kind, Labels: map[string]string{"color": "blue"}}}})

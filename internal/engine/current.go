@@ -65,7 +65,8 @@ func (r *Reconcile) catchUpWatches(ctx context.Context) error {
 
 // flushParents reports whether a parent XR in this process has yet to finish its reconcile for an
 // event that arrived before the given time. It enqueues such a parent without throttling. Later
-// events do not count, so that a busy parent cannot keep the caller waiting.
+// events do not count, so that a busy parent cannot keep the caller waiting. A parent that has
+// yielded always counts, because it has planned writes that may restore what the caller would delete.
 func (r *Reconcile) flushParents(before time.Time) (waiting bool) {
 	precedes := func(cause *Cause) bool { return cause != nil && cause.at.Before(before) }
 	for _, parent := range r.controller.lineage(r.key)[1:] {
@@ -76,7 +77,7 @@ func (r *Reconcile) flushParents(before time.Time) (waiting bool) {
 		if precedes(queued) {
 			parent.controller.Enqueue(parent.key)
 		}
-		waiting = waiting || precedes(queued) || precedes(running)
+		waiting = waiting || precedes(queued) || precedes(running) || parent.controller.queue.IsAllocating(parent.key)
 	}
 	return waiting
 }
@@ -127,7 +128,7 @@ func (e *Engine) parentOf(obj *unstructured.Unstructured) (*Controller, types.Na
 	key := types.NamespacedName{Namespace: ref["namespace"], Name: ref["name"]}
 	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
 		kind = schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()
-		key = controllerOf(obj)
+		key = types.NamespacedName{Namespace: obj.GetNamespace(), Name: owner.Name}
 	}
 	for _, c := range e.allControllers() {
 		if c.kind.GroupKind() != kind {

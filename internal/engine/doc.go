@@ -50,9 +50,8 @@
 // to an XR, any event therefore enqueues it (Wrote). After a write to a composed resource, the XR
 // is requeued, and reads from the API server if the cache is still stale.
 //
-// As a backstop, every XR is also reconciled once per sync interval. Throttling (circuit.go),
-// bursts (coalesce.go), priorities (priority.go) and fairness (fairness.go) can delay a reconcile
-// but never drop it.
+// As a backstop, every XR is also reconciled once per sync interval. Package queue can delay a
+// reconcile, but never drops it.
 //
 // # State of an XR
 //
@@ -63,5 +62,5 @@
 // # Locks
 //
 // The lock order is Engine.mu, Manager.mu, then Controller.mu or a tracker's lock. causes.mu and
-// fairOrder.mu are leaf locks. No lock is held while waiting for a request, a sync or a channel.
+// the queue's locks are leaf locks. No lock is held while waiting for a request, a sync or a channel.
 package engine

@@ -19,6 +19,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
@@ -63,6 +64,7 @@ type Engine struct {
 	clock         clock.WithTicker
 	log           logr.Logger
 	metrics       *Metrics
+	writes        queue.Writes
 
 	// ctx is the parent of every controller's context. It is canceled before Run returns.
 	ctx    context.Context
@@ -139,7 +141,7 @@ func (e *Engine) shutdown() {
 // errStopped is returned when a stopped engine or controller is used.
 var errStopped = errors.New("the controller has stopped")
 
-// Start starts a controller, or returns the running one with the same ID, Kind and Serial. Any
+// Start starts a controller, or returns the running one with the same ID and Kind. Any
 // other controller with the ID is replaced, keeping its tracker and dependency watches. Start
 // returns an error if the controller is stopped concurrently.
 func (e *Engine) Start(id ID, o ControllerOptions) (*Controller, error) {
@@ -154,10 +156,6 @@ func (e *Engine) Start(id ID, o ControllerOptions) (*Controller, error) {
 	}
 	if err := e.launch(c, run); err != nil {
 		return nil, err
-	}
-	select {
-	case <-c.queueReady:
-	case <-c.done:
 	}
 	informer, ok := e.watches.StartWatches(subscriber{c}, c.tracker.GVKs())
 	if !ok {
@@ -176,7 +174,7 @@ func (e *Engine) reuseOrStop(id ID, o ControllerOptions) *Controller {
 	for {
 		e.mu.Lock()
 		c, ok := e.controllers[id]
-		wanted := ok && c.kind == o.Kind && c.serial == o.Serial && e.isRunningLocked(c)
+		wanted := ok && c.kind == o.Kind && e.isRunningLocked(c)
 		e.mu.Unlock()
 		switch {
 		case wanted:
@@ -214,6 +212,7 @@ func (e *Engine) launch(c *Controller, run func(context.Context) error) error {
 	e.running.Go(func() {
 		defer close(c.done)
 		defer c.metrics.recordStop()
+		defer c.queue.ShutDown()
 		if err := run(ctx); err != nil && ctx.Err() == nil {
 			c.log.Error(err, "XR controller failed")
 		}

@@ -75,7 +75,6 @@ func (c *Controller) retryForbidden() {
 // retry enqueues the XRs and resets their backoff, because the API server's authorizer may see a
 // permission change slightly later than the operator.
 func (c *Controller) retry(xrs ...types.NamespacedName) {
-	<-c.queueReady // does not block: a reconcile has already started
 	for _, xr := range xrs {
 		c.queue.Forget(reconcile.Request{NamespacedName: xr})
 	}

@@ -40,7 +40,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		}, []string{labelController}),
 		eventLatency: with.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "crosswatch_event_to_reconcile_seconds",
-			Help:    "Time from the first event that enqueues an XR to the start of its reconcile.",
+			Help:    "Time from when an event makes an XR due to the start of its reconcile.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 18),
 		}, []string{labelController}),
 		reconciles: with.NewCounterVec(prometheus.CounterOpts{

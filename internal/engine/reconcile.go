@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -35,6 +37,9 @@ type Reconcile struct {
 // Begin starts a reconcile. A recreated object starts without state or dependencies.
 func (c *Controller) Begin(key types.NamespacedName) *Reconcile {
 	object, fresh := c.load(key)
+	if !fresh && object != nil {
+		c.queue.Postpone(key, apply.StaleCacheTimeout)
+	}
 	return &Reconcile{controller: c, key: key, object: object, fresh: fresh}
 }
 
@@ -55,8 +60,15 @@ type Outcome struct {
 	// Related lists the references that were passed to Depend only to watch them. The object does not
 	// count as composing them.
 	Related []dependency.Reference
-	// Urgent starts the next reconcile without waiting for further changes; see BurstOptions.
-	Urgent bool
+	// SkipBursts keeps the next event from waiting for further changes; see BurstOptions.
+	SkipBursts bool
+	// Ready is true if the object is ready and its resources needed no write. A user's change is then
+	// complete, and no longer makes the events of those resources urgent.
+	Ready bool
+	// Yield, if set, repeats the reconcile once it has this turn. It requires Aborted.
+	Yield *queue.Turn
+	// WriteUnknown is true if a write may still take effect. The reconcile's turn then ends later.
+	WriteUnknown bool
 	// Exempt hides the writes from the circuit breaker, because they cannot be part of an update loop.
 	Exempt bool
 	// Aborted carries the cause over to the next reconcile.
@@ -70,20 +82,36 @@ type Outcome struct {
 func (r *Reconcile) Finish(o Outcome) {
 	c := r.controller
 	c.metrics.reconciles.WithLabelValues(o.Result).Inc()
-	c.setRelated(r.key, o.Related)
-	if o.Urgent {
-		c.flushBursts(r.key)
+	if o.Ready {
+		c.queue.MarkReady(r.key)
+	}
+	if o.WriteUnknown {
+		c.queue.ExtendTurn(r.key)
+	}
+	if o.Yield != nil {
+		c.queue.Yield(r.key, *o.Yield)
 	}
 	c.recordWrites(r.key, r.causeToCharge(o), o.Writes)
 	if o.Aborted && r.cause != nil {
 		c.causes.add(r.cause, r.key)
 	}
-	c.finishCause(r.key, o.Aborted)
+	c.storeOutcome(r.key, o)
 	if o.Forbidden {
 		permissionsChanged := c.forbidden.add(r.key)
 		if permissionsChanged {
 			c.retry(r.key)
 		}
+	}
+}
+
+func (c *Controller) storeOutcome(key types.NamespacedName, o Outcome) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state, ok := c.states[key]; ok {
+		state.runningCause = nil
+		state.related = o.Related
+		state.skipsBursts = o.SkipBursts
+		state.finished = state.finished || !o.Aborted
 	}
 }
 
@@ -114,13 +142,11 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 		return nil, false
 	}
 
-	// Reset the state before the read, so that any event that the read misses enqueues the XR and
-	// counts toward its next reconcile.
+	// Reset the state before the read, so that any event that the read misses enqueues the XR.
 	c.mu.Lock()
 	state, known := c.states[name]
 	if known {
 		state.hashValid = false
-		state.pending.start(c.engine.clock.Now())
 	}
 	c.mu.Unlock()
 
@@ -144,7 +170,7 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 	if cacheLacksLastWrite {
 		// The write's event enqueues the XR again. That reconcile replaces this one, so it must not
 		// wait for further changes a second time.
-		state.pending.add(now, 0, "")
+		state.skipsBursts = true
 		if state.staleSince.IsZero() {
 			state.staleSince = now
 		}
@@ -153,6 +179,7 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 	state.hash = hash
 	state.hashValid = true
 	state.staleSince = time.Time{}
+	state.skipsBursts = false
 	c.startBreakerLocked(state, now)
 	return obj, true
 }
@@ -185,7 +212,6 @@ func (r *Reconcile) Wrote(obj *unstructured.Unstructured) {
 		// the only event has the old hash.
 		state.hashValid = false
 	}
-	state.pending.written = append(state.pending.written, state.writtenVersion)
 }
 
 // Lag returns how long the cache has been older than the last write to the XR, or zero if the last

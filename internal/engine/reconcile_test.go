@@ -17,7 +17,7 @@ import (
 func TestRevertedWriteEnqueuesXR(t *testing.T) {
 	cached := &unstructured.Unstructured{}
 	cached.SetName("xr")
-	c := newQueuedController(t, nil)
+	c := newQueuedController(t)
 	c.hash = xr.ChangeHash
 	c.states[nameOf(cached)] = &objectState{hash: c.hash(cached), hashValid: true}
 	r := &Reconcile{controller: c, key: nameOf(cached)}

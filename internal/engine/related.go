@@ -14,14 +14,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 )
 
-func (c *Controller) setRelated(key types.NamespacedName, related []dependency.Reference) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if state, ok := c.states[key]; ok {
-		state.related = related
-	}
-}
-
 // usersOf returns the XRs that compose or require the object, and those that compose it. An XR with held
 // deletions also watches the other objects under its root, which makes it neither.
 func (c *Controller) usersOf(gvk schema.GroupVersionKind, obj metav1.Object) (all, composing []types.NamespacedName) {

@@ -48,7 +48,7 @@ func (s subscriber) OnSynced(gvk schema.GroupVersionKind, informer *store.Inform
 }
 
 func (s subscriber) OnFailed(gvk schema.GroupVersionKind, waiting sets.Set[types.NamespacedName]) {
-	s.add(PriorityLow, slices.DeleteFunc(s.tracker.DependentsOfKind(nil, gvk), waiting.Has)...)
+	s.recheck(slices.DeleteFunc(s.tracker.DependentsOfKind(nil, gvk), waiting.Has)...)
 }
 
 // SetPolicies replaces the WatchPolicies. It relists the kinds whose policy changed and retries the

@@ -39,7 +39,7 @@ func expectAnnotationAdmission(env *framework.Env, obj client.Object, key, value
 func TestInvalidReconcileModeIsDenied(t *testing.T) {
 	env := framework.Parallel(t)
 	xrd := framework.XRD(framework.AppKind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
-	for mode, valid := range map[string]bool{v1.ReconcileModeSerial: true, v1.ReconcileModeParallel: true, "true": false} {
+	for mode, valid := range map[string]bool{v1.ReconcileModeParallel: true, "true": false} {
 		expectAnnotationAdmission(env, xrd, v1.AnnotationReconcileMode, mode, valid)
 	}
 }

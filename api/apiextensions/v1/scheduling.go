@@ -5,21 +5,15 @@ package v1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// AnnotationReconcileMode on an XRD is ReconcileModeParallel, the default, or ReconcileModeSerial.
+// AnnotationReconcileMode on an XRD has one valid value, ReconcileModeParallel.
 const AnnotationReconcileMode = "crosswatch.io/reconcile-mode"
 
-const (
-	// ReconcileModeParallel reconciles XRs concurrently, from caches.
-	ReconcileModeParallel = "Parallel"
-	// ReconcileModeSerial reconciles one XR at a time. Each reads the writes of those before it.
-	ReconcileModeSerial = "Serial"
-)
+// ReconcileModeParallel lets XRs write the objects that they select without taking turns.
+const ReconcileModeParallel = "Parallel"
 
-// IsSerial reports whether the XRD's XRs are reconciled serially. An invalid mode that bypassed
-// admission counts as serial, which is slower but never less correct.
-func (d *CompositeResourceDefinition) IsSerial() bool {
-	mode, ok := d.Annotations[AnnotationReconcileMode]
-	return ok && mode != ReconcileModeParallel
+// TakesTurns reports whether the XRD's XRs allocate one at a time, which is the default.
+func (d *CompositeResourceDefinition) TakesTurns() bool {
+	return d.Annotations[AnnotationReconcileMode] != ReconcileModeParallel
 }
 
 // TenantOf returns the namespace whose share of workers and function calls an object uses: its own,

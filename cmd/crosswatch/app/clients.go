@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/metadata"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
@@ -31,5 +32,5 @@ func newClients(mgr ctrl.Manager, o Options) (clients, error) {
 	if err := errors.Join(storeErr, discoveryErr); err != nil {
 		return clients{}, fmt.Errorf("cannot create the API clients: %w", err)
 	}
-	return clients{store: c, dynamic: c.Dynamic, metadata: c.Metadata, discovery: disco}, nil
+	return clients{store: c, dynamic: engine.AttributeWrites(c.Dynamic), metadata: c.Metadata, discovery: disco}, nil
 }

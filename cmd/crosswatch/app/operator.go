@@ -34,6 +34,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/convergence"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/engine/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -89,8 +90,8 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		DialOptions:      spans.DialOptions,
 		Metrics:          o.Metrics.function,
 		// A hung function must not occupy most of a namespace's workers.
-		HangingCalls: max(1, engine.TenantShare(o.MaxConcurrentReconciles)/4),
-		SlowCalls:    max(1, engine.TenantShare(o.MaxConcurrentReconciles)*3/4),
+		HangingCalls: max(1, queue.TenantShare(o.MaxConcurrentReconciles)/4),
+		SlowCalls:    max(1, queue.TenantShare(o.MaxConcurrentReconciles)*3/4),
 	})
 	if err != nil {
 		return nil, err
@@ -298,7 +299,7 @@ func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
 	options := op.baseControllerOptions(k.GroupVersionKind())
 	deletions := &composite.Counter{}
 	options.HeldDeletions = deletions.Held
-	options.Serial = !k.IsClaim && k.XRD.IsSerial()
+	options.HasPredecessor = k.XRD.Status.Controllers.CompositeResourceType.Kind != ""
 	if !k.IsClaim {
 		options.Bursts = composite.Bursts(op.options.MaxBurstDelay)
 		options.OnObjectsChange = func() { op.rollouts.XRsChanged(k.XRD.Name) }
@@ -338,12 +339,11 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Composer: composer.Composer{Limiter: op.applies, Clock: o.Clock, Reporter: report.Reporter{
 			Events: op.mgr.GetEventRecorder("crosswatch"), Claim: op.claimLookup(xrd.Name), BusyTimeout: o.pipelineTimeout(), CreationGracePeriod: o.CreationGracePeriod,
 		}},
-		Selections:     op.selections,
-		History:        op.history,
-		ForgetCalls:    op.connections.composites.ForgetXR,
-		Deletions:      deletions,
-		SyncInterval:   o.SyncInterval,
-		HasPredecessor: xrd.Status.Controllers.CompositeResourceType.Kind != "",
+		Selections:   op.selections,
+		History:      op.history,
+		ForgetCalls:  op.connections.composites.ForgetXR,
+		Deletions:    deletions,
+		SyncInterval: o.SyncInterval,
 	}
 	config.Definition = xrd.Name
 	config.Scope = xrd.GetScope()

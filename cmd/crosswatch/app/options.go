@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/engine/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -190,7 +191,7 @@ func NewOptions() Options {
 		LeaderElectRetryPeriod:   election.RetryPeriod,
 		CreationGracePeriod:      health.DefaultCreationGracePeriod,
 		SyncInterval:             time.Hour,
-		MaxBurstDelay:            engine.DefaultMaxBurstDelay,
+		MaxBurstDelay:            queue.DefaultMaxBurstDelay,
 		SweepInterval:            time.Minute,
 		StatusInterval:           30 * time.Second,
 		DeletionGracePeriod:      10 * time.Second,

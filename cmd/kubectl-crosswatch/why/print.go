@@ -61,6 +61,9 @@ func (o *options) printReconcile(r v1alpha1.Reconcile, now time.Time) {
 	o.printField("Revision:", r.Revision)
 	o.printField("Steps:", describeSteps(r.Steps)...)
 	o.printField("Writes:", describeWrites(r)...)
+	if r.Result == "yielded" {
+		o.printField("Waiting:", "for the turn to allocate, because the XR writes an object that it also selects")
+	}
 	o.printField("Error:", strings.Split(r.Error, "\n")...)
 	o.printField("Trace:", r.TraceID)
 }

@@ -36,6 +36,8 @@ type XR struct {
 	Written, DriftCorrected bool
 	// Unrecorded is a deletion policy that the next write of the status must record.
 	Unrecorded v1.DeletionPolicy
+	// LockStatus makes ApplyStatus conditional on the version of Latest.
+	LockStatus bool
 
 	settings model.Settings
 	epoch    uint64
@@ -99,7 +101,7 @@ func (x *XR) OwnedStatus() map[string]any {
 func (x *XR) ApplyStatus(ctx context.Context, status map[string]any) (changed bool, err error) {
 	req := x.StatusRequest(status, x.DeletionPolicy())
 	// The lock keeps the write from reverting an administrator's release of the XR.
-	req.OptimisticLock = x.Latest.IsTearingDown()
+	req.OptimisticLock = x.Latest.IsTearingDown() || x.LockStatus
 	stored, outcome, err := x.applier.Apply(ctx, req)
 	if outcome != apply.Unchanged {
 		x.Stored(stored)

@@ -141,8 +141,34 @@ func (e *executor) prepare(ctx context.Context, t *task, objects cluster.Objects
 	if e.client.Applier.IsStale(req) {
 		req.Live = e.values.Observed.ObservedAt(res.Ref)
 	}
+	req.Live = cmp.Or(res.Pinned, req.Live)
+	// A pipeline omits a detail whose source is missing, and the connection Secret may hold the last copy.
+	req.KeepSecretKeys = res == e.values.Plan.Secret
 	t.objects = objects
 	t.request = req
+}
+
+// PinIfApplied reports whether a planned resource is known to need no request. If so, it pins the
+// resource, so that this still holds when the plan is executed. A later change enqueues the XR.
+func PinIfApplied(ctx context.Context, c *cluster.Client, v *model.Values, res *model.Resource) bool {
+	objects, err := c.Host.Depend(ctx, res.Ref)
+	if err != nil {
+		return false
+	}
+	e := &executor{client: c, values: v}
+	t := &task{resource: res}
+	e.prepare(ctx, t, objects)
+	req := t.request
+	if t.err != nil || req.Live == nil {
+		return false
+	}
+	req.Object = withoutEmptyExternalName(req)
+	req.Object = xr.WithoutEmptyReferences(req.Object, req.Live, req.FieldManager)
+	if !c.Applier.Skips(req) {
+		return false
+	}
+	res.Pinned = req.Live
+	return true
 }
 
 // maxApplyAttempts limits the attempts to apply a resource that another controller keeps updating.
@@ -362,8 +388,6 @@ func (e *executor) applySecret(ctx context.Context, secret *model.Resource) erro
 	}
 	t := &task{resource: secret}
 	e.prepare(ctx, t, secrets)
-	// A pipeline omits a detail whose source is missing, and this Secret may hold the last copy.
-	t.request.KeepSecretKeys = true
 	e.send(ctx, t)
 	t.writes.Flush()
 	e.record(t)

@@ -29,6 +29,8 @@ type Resource struct {
 	Conflict error
 	// SameAs is the equal resource that is applied in place of this one, or nil.
 	SameAs *Resource
+	// Pinned is a stored version that needs no write, or nil. The apply then ignores later versions.
+	Pinned *unstructured.Unstructured
 
 	// Generated is true if the pipeline did not name the object.
 	Generated bool

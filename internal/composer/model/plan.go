@@ -60,6 +60,16 @@ type Plan struct {
 // IsFinal reports whether the plan of a pipeline has its writes, and asks for nothing more.
 func (p *Plan) IsFinal() bool { return p.Deletions != nil }
 
+// Applied returns the resources for which a request may be sent, including the connection Secret.
+func (p *Plan) Applied() []*Resource {
+	return slices.DeleteFunc(append(slices.Clone(p.Apply), p.Secret), func(res *Resource) bool {
+		return res == nil || res.Err != nil || res.Conflict != nil || res.SameAs != nil
+	})
+}
+
+// ErrYielded ends a reconcile whose plan allocates, and that lacks the turn. It is never reported.
+var ErrYielded = errors.New("the XR waits for its turn to allocate")
+
 // Irreversible describes the writes that are due, and need a Verification. It lists none if only the end of a
 // teardown does.
 type Irreversible struct {

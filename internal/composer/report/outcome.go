@@ -53,6 +53,8 @@ const (
 	// NotFound means that a write to the XR returned NotFound. Either the XR was deleted, or an API
 	// server that just started does not serve its kind yet. It has no error.
 	NotFound
+	// Yielded means that nothing was executed, because the XR waits for its turn to allocate. It has no error.
+	Yielded
 )
 
 // Values of the result label of the reconcile counter.
@@ -65,6 +67,7 @@ const (
 	ResultDeleting  = "deleting"
 	ResultForgotten = "forgotten"
 	ResultOutdated  = "outdated"
+	ResultYielded   = "yielded"
 )
 
 func failed(ending Ending, err error) Outcome {
@@ -91,7 +94,9 @@ func Conclude(result string, err error) Outcome {
 
 // IsAborted reports whether the next reconcile continues this one: it inherits the trigger, and
 // deletion grace periods keep running.
-func (o Outcome) IsAborted() bool { return o.Ending == Outdated || o.Ending == Deferred }
+func (o Outcome) IsAborted() bool {
+	return o.Ending == Outdated || o.Ending == Deferred || o.Ending == Yielded
+}
 
 // IsReported reports whether the XR's status shows the outcome.
 func (o Outcome) IsReported() bool {
@@ -107,9 +112,12 @@ func (o Outcome) NeedsRetry() bool { return o.Err != nil || o.Ending == Outdated
 // StatusGracePeriod limits how long transient errors are retried without a status update.
 const StatusGracePeriod = time.Minute
 
-// Abort returns an outcome if the reconcile must end without a status update: it is outdated, or its failure is
-// transient and recent. An XR that waits for its turn to call a function gets the BusyTimeout.
+// Abort returns an outcome if the reconcile must end without a status update: it has yielded, it is outdated, or its
+// failure is transient and recent. An XR that waits for a busy function gets the BusyTimeout.
 func (r *Reporter) Abort(x *cluster.XR, in Input, m *Memory) (_ Outcome, aborted bool) {
+	if errors.Is(in.Failure, model.ErrYielded) {
+		return Outcome{Ending: Yielded, Result: ResultYielded}, true
+	}
 	// After a complete plan, a conflict was on a composed resource and is an ordinary error.
 	if !in.Results.Complete && isOutdated(in.Failure) {
 		return Outcome{Ending: Outdated, Result: ResultOutdated}, true

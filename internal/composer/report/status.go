@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/jsonhash"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
@@ -180,6 +181,23 @@ func (r *Reporter) Terminating(ctx context.Context, c *cluster.Client, in Input)
 // connectionDetails is the status field in which a LegacyCluster XR records when its connection
 // details were published.
 const connectionDetails = "connectionDetails"
+
+// ChangesStatus reports whether the status that the pipeline desires differs from the one that the
+// operator has applied. It ignores the conditions, and the fields that the operator sets.
+func ChangesStatus(x *cluster.XR, v *model.Values) bool {
+	return hashPipelineFields(x.OwnedStatus()) != hashPipelineFields(v.Desired.Status.Fields)
+}
+
+func hashPipelineFields(status map[string]any) uint64 {
+	fields := maps.Clone(status)
+	for _, name := range []string{
+		"conditions", "claimConditionTypes", "crossplane", "lastHandledReconcileAt", connectionDetails,
+		xr.FieldDeletionHolds, xr.FieldObservedGeneration, xr.FieldRecords,
+	} {
+		delete(fields, name)
+	}
+	return jsonhash.Of(fields)
+}
 
 // desiredStatus combines the pipeline's status with the fields and conditions that the operator sets.
 func (w *writer) desiredStatus(ctx context.Context) draft {

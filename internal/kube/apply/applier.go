@@ -106,13 +106,19 @@ func (a *Applier) Apply(ctx context.Context, in Request) (*unstructured.Unstruct
 	return result, outcome, err
 }
 
+// Skips reports whether Apply would send no request.
+func (a *Applier) Skips(in Request) bool {
+	in = keepSecretKeys(in)
+	return !in.Always && in.Live != nil && a.isApplied(in, record{key: keyOf(in), desired: hashOf(in)})
+}
+
 // Predict returns the object that Apply would return, or nil if that is unknown. It sends a dry run, unless
 // Apply would send nothing. in.Live is required, and must not be a Secret.
 func (a *Applier) Predict(ctx context.Context, in Request) *unstructured.Unstructured {
 	switch {
 	case hasPredecessor(in.Live, in) || restoreMarker(in.Live, in) != nil:
 		return nil // MigrateManagedFields changes what an apply removes.
-	case !in.Always && a.isApplied(in, record{key: keyOf(in), desired: hashOf(in)}):
+	case a.Skips(in):
 		return in.Live
 	}
 	options := metav1.ApplyOptions{FieldManager: in.FieldManager, Force: true, DryRun: []string{metav1.DryRunAll}}

@@ -61,11 +61,11 @@ func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinit
 }
 
 func invalidReconcileMode(xrd *v1.CompositeResourceDefinition) []string {
-	mode := xrd.Annotations[v1.AnnotationReconcileMode]
-	if !xrd.IsSerial() || mode == v1.ReconcileModeSerial {
+	mode, isSet := xrd.Annotations[v1.AnnotationReconcileMode]
+	if !isSet || mode == v1.ReconcileModeParallel {
 		return nil
 	}
-	return []string{fmt.Sprintf("annotation %s must be %s or %s, not %q", v1.AnnotationReconcileMode, v1.ReconcileModeParallel, v1.ReconcileModeSerial, mode)}
+	return []string{fmt.Sprintf("annotation %s must be %s or absent, not %q", v1.AnnotationReconcileMode, v1.ReconcileModeParallel, mode)}
 }
 
 // checkKind checks that the kind's CRD can be applied.

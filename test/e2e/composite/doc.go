@@ -2,5 +2,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package composite tests XRs and claims with an operator for each test: applies, response caching,
-// deletion safeguards, serial reconciliation and tenant isolation.
+// deletion safeguards and tenant isolation.
 package composite

@@ -18,12 +18,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
+func TestClaimsAndHeldDeletionsFollowTheirXRD(t *testing.T) {
 	env := newEnv(t)
 	env.startShard(shard.Default)
 	a := env.startShard("a")
 	xrd := framework.XRD("Vault", v1.ScopeLegacyCluster, framework.OpenSchema)
-	xrd.Annotations = map[string]string{v1.AnnotationReconcileMode: v1.ReconcileModeSerial}
 	xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "VaultClaim", Plural: "vaultclaims"}
 	env.Create(xrd)
 	kind := env.WaitEstablished("Vault")

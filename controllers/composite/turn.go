@@ -1,0 +1,95 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/dynamic"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+)
+
+// A turnTaker connects one reconcile to the queue's turns; see composer.Turns.
+//
+// A reconcile that has a turn reads its selections from the API server, so they include all earlier
+// allocations, also after a restart and while a watch is behind. It does the same for its composed
+// resources of the selected kinds, because a function usually keeps an allocation that it observes.
+//
+// It needs no lock, because a reconcile reads sequentially.
+type turnTaker struct {
+	client dynamic.Interface
+	// held is the turn that the reconcile has, and wanted the one for which it yields. Either may be nil.
+	held, wanted *queue.Turn
+	selectors    []dependency.Reference
+	// selectedKinds has the kinds that the XR selected when it yielded. It is empty without a turn.
+	selectedKinds sets.Set[schema.GroupKind]
+	// results holds what the reconcile has read from the API server, by the text of the reference.
+	results map[string][]*unstructured.Unstructured
+}
+
+var _ composer.Turns = &turnTaker{}
+
+func newTurnTaker(client dynamic.Interface, held *queue.Turn, required func() []dependency.Requirement) *turnTaker {
+	t := &turnTaker{client: client, held: held}
+	if held == nil {
+		return t
+	}
+	t.results = map[string][]*unstructured.Unstructured{}
+	t.selectedKinds = sets.New[schema.GroupKind]()
+	for _, r := range required() {
+		if isSelector(r) {
+			t.selectedKinds.Insert(r.Reference.GVK.GroupKind())
+		}
+	}
+	return t
+}
+
+func isSelector(r dependency.Requirement) bool {
+	return r.Reference.Name == "" && r.From != dependency.Schema
+}
+
+func (t *turnTaker) Selectors() []dependency.Reference { return t.selectors }
+
+func (t *turnTaker) Request(namespace string) bool {
+	if t.held != nil && t.held.Namespace == namespace {
+		return true
+	}
+	t.wanted = &queue.Turn{Namespace: namespace}
+	return false
+}
+
+// read returns the objects that the reference matches on the API server.
+func (t *turnTaker) read(ctx context.Context, kind store.Kind, ref dependency.Reference) ([]*unstructured.Unstructured, error) {
+	if ref.Name != "" && kind.Namespaced != (ref.Namespace != "") {
+		return nil, nil // No such object can exist.
+	}
+	ref.GVK = kind.GVK
+	if objects, ok := t.results[ref.String()]; ok {
+		return objects, nil
+	}
+	objects, err := store.ReadConsistent(ctx, t.client.Resource(kind.Resource), ref.Namespace, ref.Name, ref.Labels)
+	if err != nil {
+		return nil, err
+	}
+	t.results[ref.String()] = objects
+	return objects, nil
+}
+
+// hasUnknownWrite reports whether a write of the reconcile may still take effect.
+func hasUnknownWrite(results *model.Results, o report.Outcome) bool {
+	// o.Err omits the errors of composed resources if the XR was deleted meanwhile.
+	isUnknown := func(r model.Applied) bool { return apierror.IsOutcomeUnknown(r.Err) }
+	return apierror.IsOutcomeUnknown(o.Err) || slices.ContainsFunc(results.Resources, isUnknown)
+}

@@ -1,0 +1,132 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+)
+
+// This file describes events to the queue, which decides when their XRs are reconciled.
+
+// BurstOptions lets changes in quick succession share a reconcile. With the zero value, none waits.
+type BurstOptions struct {
+	// MaxDelay is the longest wait; see queue.Event.
+	MaxDelay time.Duration
+	// Classify receives the events of the objects that an XR controls, and returns queue.Setback,
+	// queue.Progress or queue.Composed. For a creation old is nil; for a deletion, current is. It is
+	// called concurrently, and must not modify its arguments.
+	Classify func(old, current *unstructured.Unstructured) queue.Change
+}
+
+// Enqueue requests a reconcile of each XR, without a cause and without throttling.
+func (c *Controller) Enqueue(xrs ...types.NamespacedName) {
+	for _, xr := range xrs {
+		c.queue.Notify(xr, queue.Event{Change: queue.Required, FanOut: len(xrs)})
+	}
+}
+
+// recheck is like Enqueue, for XRs whose inputs are not known to have changed.
+func (c *Controller) recheck(xrs ...types.NamespacedName) {
+	for _, xr := range xrs {
+		c.queue.Notify(xr, queue.Event{Change: queue.Recheck})
+	}
+}
+
+// EnqueueForChange enqueues XRs for a change to an object that is watched outside the engine, such
+// as a Composition. It bypasses the circuit breaker, because a new revision may fix an update loop.
+func (c *Controller) EnqueueForChange(kind schema.GroupVersionKind, object types.NamespacedName, xrs ...types.NamespacedName) {
+	c.trigger(&Cause{Kind: kind, Object: object, at: c.engine.clock.Now(), exempt: true}, xrs...)
+}
+
+// trigger records the cause and enqueues the XRs.
+func (c *Controller) trigger(cause *Cause, xrs ...types.NamespacedName) {
+	c.causes.add(cause, xrs...)
+	events := c.eventsOf(cause, xrs)
+	notify := func(writer *queue.Writer) {
+		for i, event := range events {
+			event.Writer = writer
+			c.queue.Notify(xrs[i], event)
+		}
+	}
+	informer := c.engine.watches.Snapshot(cause.Kind).Informer
+	if informer == nil || cause.version == "" {
+		notify(nil)
+		return
+	}
+	target := queue.Target{Resource: informer.Kind().Resource.GroupResource(), Object: cause.Object}
+	c.engine.writes.Attribute(target, cause.version, notify)
+}
+
+// eventsOf returns what the cause means to each of the XRs.
+func (c *Controller) eventsOf(cause *Cause, xrs []types.NamespacedName) []queue.Event {
+	events := make([]queue.Event, 0, len(xrs))
+	now := c.engine.clock.Now()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, xr := range xrs {
+		event := queue.Event{Change: cause.changeFor(xr), FanOut: len(xrs)}
+		state, known := c.states[xr]
+		c.countEventLocked(state, cause, now)
+		if known {
+			event.IntervalLeft = state.minIntervalDelay(cause, now)
+			event.BreakerDelay = state.breakerDelay(cause, now)
+			if !state.skipsBursts {
+				event.MaxBurstDelay = c.bursts.MaxDelay
+			}
+		}
+		events = append(events, event)
+	}
+	return events
+}
+
+// causeOnDependency returns the cause for an event on an object that XRs compose or require. An XR
+// counts as a composed resource of its claim.
+func (c *Controller) causeOnDependency(kind schema.GroupVersionKind, event *store.Event) *Cause {
+	old, current := event.Objects()
+	cause := c.causeOf(kind, old, current)
+	relations := event.Latest().Relations()
+	if relations.ParentKind != c.kind.GroupKind() {
+		return cause
+	}
+	cause.owner = relations.Parent
+	switch {
+	case current == nil:
+		cause.forOwner = queue.Setback
+	case c.bursts.Classify == nil, old != nil && event.Current.Partial():
+		cause.forOwner = queue.Composed // The omitted fields may have changed in any way.
+	default:
+		cause.forOwner = c.bursts.Classify(old, current)
+	}
+	return cause
+}
+
+// describe implements queue.Config.Describe.
+func (c *Controller) describe(key types.NamespacedName) queue.Object {
+	object := queue.Object{Tenant: key.Namespace}
+	informer := c.syncedInformer.Load()
+	if informer == nil {
+		return object
+	}
+	if entry := informer.Entry(key.Namespace, key.Name); entry != nil {
+		object.Tenant = v1.TenantOf(&metav1.ObjectMeta{Namespace: key.Namespace, Labels: entry.GetLabels()})
+		object.Large = entry.Large()
+		object.Unreadable = entry.Unreadable()
+	}
+	return object
+}
+
+// IsBulk reports whether the reconcile's function calls can wait for others.
+func (r *Reconcile) IsBulk() bool { return r.controller.queue.IsBulk(r.key) }
+
+// Turn returns the turn to allocate that the reconcile has, or nil. See Outcome.Yield.
+func (r *Reconcile) Turn() *queue.Turn { return r.controller.queue.Turn(r.key) }

@@ -1,0 +1,84 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
+)
+
+// An alert fires if this latency reaches five seconds.
+func TestEventLatencyStartsAtTheDueTime(t *testing.T) {
+	xr := types.NamespacedName{Name: "xr"}
+	for name, tc := range map[string]struct {
+		cause      Cause
+		busy       time.Duration // after each reconcile
+		reconciles uint64
+		seconds    float64
+	}{
+		"minimum interval": {cause: Cause{minInterval: 30 * time.Second}, reconciles: 3},
+		"burst":            {cause: Cause{owner: xr, forOwner: queue.Progress}, reconciles: 5},
+		"busy worker":      {busy: time.Minute, reconciles: 2, seconds: 49},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newQueuedController(t)
+			c.bursts.MaxDelay = queue.DefaultMaxBurstDelay
+			c.states[xr] = &objectState{}
+			go func() {
+				for req, shutDown := c.queue.Get(); !shutDown; req, shutDown = c.queue.Get() {
+					(&Reconcile{controller: c, key: xr}).Cause()
+					c.queue.Done(req)
+					<-time.After(tc.busy)
+				}
+			}()
+			for range 5 {
+				heartbeat := tc.cause
+				heartbeat.at = time.Now()
+				c.trigger(&heartbeat, xr)
+				<-time.After(11 * time.Second) // No heartbeat coincides with the end of an interval.
+			}
+			<-time.After(time.Hour)
+			var m dto.Metric
+			if err := c.metrics.latency.(prometheus.Metric).Write(&m); err != nil {
+				t.Fatal(err)
+			}
+			if h := m.GetHistogram(); h.GetSampleCount() != tc.reconciles || h.GetSampleSum() != tc.seconds {
+				t.Errorf("%s: got %d reconciles with a total latency of %v s, want %d and %v s", name, h.GetSampleCount(), h.GetSampleSum(), tc.reconciles, tc.seconds)
+			}
+		})
+	}
+}
+
+func TestEventOnAnXRIsClassified(t *testing.T) {
+	with := func(field string, value any) *unstructured.Unstructured {
+		return &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"name": "xr", field: value}}}
+	}
+	stored := with("resourceVersion", "1")
+	c := newQueuedController(t)
+	for name, tc := range map[string]struct {
+		old, current *unstructured.Unstructured
+		want         queue.Change
+	}{
+		"creation":    {nil, stored, queue.XREdited},
+		"spec":        {stored, with("generation", int64(2)), queue.XREdited},
+		"labels":      {stored, with("labels", map[string]any{"a": "b"}), queue.XREdited},
+		"annotations": {stored, with("annotations", map[string]any{"a": "b"}), queue.XREdited},
+		"finalizers":  {stored, with("finalizers", []any{"a"}), queue.XREdited},
+		"termination": {stored, with("deletionTimestamp", "2026-01-01T00:00:00Z"), queue.XRDeleted},
+		"deletion":    {stored, nil, queue.XRDeleted},
+		"status":      {stored, with("resourceVersion", "2"), queue.XRStatus},
+	} {
+		if got := c.causeOnXR(tc.old, tc.current).changeFor(nameOf(stored)); got != tc.want {
+			t.Errorf("%s: got change %d, want %d", name, got, tc.want)
+		}
+	}
+}
