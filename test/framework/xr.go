@@ -136,11 +136,17 @@ func ComposedBy(composition string) map[string]any {
 	return map[string]any{"crossplane": map[string]any{"compositionRef": map[string]any{"name": composition}}}
 }
 
+// XRObject returns an XR in the test's namespace, without creating it.
+func (env *Env) XRObject(gvk schema.GroupVersionKind, name string, spec map[string]any) *unstructured.Unstructured {
+	u := env.Object(gvk, name)
+	u.Object["spec"] = env.xrSpec(gvk, spec)
+	return u
+}
+
 // CreateXR creates an XR in the test's namespace.
 func (env *Env) CreateXR(gvk schema.GroupVersionKind, name string, spec map[string]any) *unstructured.Unstructured {
 	env.T.Helper()
-	u := env.Object(gvk, name)
-	u.Object["spec"] = env.xrSpec(gvk, spec)
+	u := env.XRObject(gvk, name, spec)
 	env.Create(u)
 	return u
 }

@@ -1,0 +1,242 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package scheduling
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+)
+
+const steps = 12
+
+var (
+	allFaults = slices.Concat(framework.Delays, framework.Failures)
+	userKinds = map[string]schema.GroupVersionKind{"XRs": framework.AppKind, "Claims": framework.TeamKind}
+)
+
+// watchPool replays every stored version of the objects with the labels. An object occupies the
+// place in its field, if that is set. The result lists each allocation that has exceeded its limit.
+func watchPool(env *framework.Env, kind schema.GroupVersionKind, labels map[string]string, limit func(object) int, field ...string) (violations func() []string) {
+	changes := env.WatchChanges(kind, client.InNamespace(""), client.MatchingLabels(labels))
+	env.T.Cleanup(changes.Stop)
+	var found []string
+	var replaying sync.WaitGroup
+	replaying.Go(func() {
+		places := map[string]string{}
+		used := map[string]int{}
+		for event := range changes.ResultChan() {
+			obj, ok := event.Object.(*unstructured.Unstructured)
+			if !ok {
+				continue // The watch is being stopped.
+			}
+			before := places[obj.GetName()]
+			place := text(obj.Object, field...)
+			if event.Type == watch.Deleted {
+				place = ""
+			}
+			places[obj.GetName()] = place
+			used[before]--
+			used[place]++
+			if place != "" && place != before && used[place] > limit(obj.Object) {
+				found = append(found, fmt.Sprintf("%s is number %d of %d in %s", obj.GetName(), used[place], limit(obj.Object), place))
+			}
+		}
+	})
+	return func() []string {
+		changes.Stop()
+		replaying.Wait()
+		return found
+	}
+}
+
+func (p *platform) watchReplicas() (violations func() []string) {
+	limit := func(replica object) int { return number(replica, "spec", "readCapacity") }
+	return watchPool(p.Env, partKind, p.labels("replica"), limit, "spec", "cluster")
+}
+
+// disturbed runs the steps with random faults, and without waiting for their results.
+func disturbed(env *framework.Env, random *rand.Rand, step func(i int)) {
+	for i := range steps {
+		end := env.Disturb(random, allFaults...)
+		step(i)
+		<-time.After(time.Duration(random.IntN(8000)) * time.Millisecond)
+		end()
+	}
+}
+
+func pick[T any](random *rand.Rand, from []T) T { return from[random.IntN(len(from))] }
+
+// playScheduler returns the placements that have exceeded the capacity that their run read.
+func playScheduler(p *platform, random *rand.Rand) []string {
+	violations := p.watchReplicas()
+	var deployments []*unstructured.Unstructured
+	arrive := func(count int) {
+		for range count {
+			deployments = append(deployments, p.deploy(fmt.Sprint("app-", len(deployments)), 1+random.IntN(2)))
+		}
+	}
+	arrive(5)
+	p.Settle()
+	clusters := []*unstructured.Unstructured{p.addCluster("a", 2), p.addCluster("b", 1), p.addCluster("c", 0)}
+	disturbed(p.Env, random, func(int) {
+		switch random.IntN(6) {
+		case 0:
+			arrive(3)
+		case 1:
+			p.MergePatch(pick(random, deployments), `{"spec":{"replicas":"%d"}}`, random.IntN(4))
+		case 2:
+			p.MergePatch(pick(random, clusters), `{"spec":{"capacity":"0"}}`)
+		case 3:
+			if replicas := p.list("replica"); len(replicas) > 0 {
+				p.Must(client.IgnoreNotFound(p.DeleteConfirmed(&unstructured.Unstructured{Object: pick(random, replicas)})))
+			}
+		default:
+			p.MergePatch(pick(random, clusters), `{"spec":{"capacity":"%d"}}`, 1+random.IntN(6))
+		}
+	})
+	p.WaitAtRest()
+	p.Eventually("no deployment to wait for which there is room", func() (bool, string) {
+		wanted := 0
+		for _, deployment := range deployments {
+			wanted += number(deployment.Object, "spec", "replicas")
+		}
+		replicas := p.list("replica")
+		capacity, free := capacities(p.list("cluster"), replicas)
+		isDrained := func(replica object) bool { return capacity[text(replica, "spec", "cluster")] == 0 }
+		done := len(replicas) == wanted || firstWithRoom(free) == ""
+		return done && !slices.ContainsFunc(replicas, isDrained), fmt.Sprintf("%d of %d replicas, and the free places %v", len(replicas), wanted, free)
+	})
+	return violations()
+}
+
+func TestPlacementsFitTheCapacityThatTheyRead(t *testing.T) {
+	parallelIfSimulated(t)
+	for name, kind := range userKinds {
+		t.Run(name, func(t *testing.T) {
+			forEachSeed(t, func(t *testing.T, random *rand.Rand) {
+				for _, violation := range playScheduler(newPlatform(t, kind, nil), random) {
+					t.Error(violation)
+				}
+			})
+		})
+	}
+}
+
+// newAllocator serves a function that records one of four IP ranges of spec.network in an XR's status.
+func newAllocator(t *testing.T, kind schema.GroupVersionKind) *framework.Env {
+	t.Helper()
+	env := framework.Parallel(t)
+	env.ServeFunction("ranges", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		respond.Require(rsp, "peers", selectorOf(xrKindOf(kind), map[string]string{roleLabel: env.Namespace}))
+		free := map[string]int{}
+		for i := range rangesPerNetwork {
+			free[fmt.Sprintf("10.%s.%d.0/24", text(respond.Observed(req), "spec", "network"), i)] = 1
+		}
+		own := text(respond.Observed(req), "status", "value")
+		isInNetwork := free[own] > 0
+		peers, _ := respond.Required(req, "peers")
+		for _, peer := range peers {
+			free[text(peer, "status", "value")]--
+		}
+		if !isInNetwork {
+			own = firstWithRoom(free)
+		}
+		respond.Status(rsp, object{"value": own})
+		return rsp, nil
+	})
+	env.CreateComposition(xrKindOf(kind), framework.Step("ranges", nil))
+	return env
+}
+
+const rangesPerNetwork = 4
+
+// playAllocator returns the ranges that two XRs have stored at the same time.
+func playAllocator(env *framework.Env, kind schema.GroupVersionKind, random *rand.Rand) []string {
+	labels := map[string]string{roleLabel: env.Namespace}
+	violations := watchPool(env, xrKindOf(kind), labels, func(object) int { return 1 }, "status", "value")
+	var subnets []*unstructured.Unstructured
+	disturbed(env, random, func(step int) {
+		for range 3 {
+			if step%3 != 0 {
+				env.MergePatch(pick(random, subnets), `{"spec":{"network":"%d"}}`, random.IntN(3))
+				continue
+			}
+			subnet := env.XRObject(kind, fmt.Sprint("subnet-", len(subnets)), object{"network": strconv.Itoa(step % 2)})
+			subnet.SetLabels(labels)
+			env.Create(subnet)
+			subnets = append(subnets, subnet)
+		}
+	})
+	env.WaitAtRest()
+	env.Eventually("no XR to wait for which there is a range", func() (bool, string) {
+		members := map[string]int{}
+		served := map[string]int{}
+		for _, subnet := range subnets {
+			network := text(subnet.Object, "spec", "network")
+			members[network]++
+			if strings.HasPrefix(text(env.Get(subnet).Object, "status", "value"), "10."+network+".") {
+				served[network]++
+			}
+		}
+		isServed := func(members, served int) bool { return served >= min(members, rangesPerNetwork) }
+		return maps.EqualFunc(members, served, isServed), fmt.Sprint(served, " of ", members)
+	})
+	return violations()
+}
+
+func TestRangesInStatusesNeverOverlap(t *testing.T) {
+	parallelIfSimulated(t)
+	for name, kind := range userKinds {
+		t.Run(name, func(t *testing.T) {
+			forEachSeed(t, func(t *testing.T, random *rand.Rand) {
+				for _, violation := range playAllocator(newAllocator(t, kind), kind, random) {
+					t.Error(violation)
+				}
+			})
+		})
+	}
+}
+
+// This is the control of the two properties.
+func TestParallelXRsOverbook(t *testing.T) {
+	optOut := func(env *framework.Env) {
+		const patch = `{"metadata":{"annotations":{%q:%s}}}`
+		xrd := framework.XRD(framework.AppKind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
+		env.MergePatch(xrd, patch, v1.AnnotationReconcileMode, strconv.Quote(v1.ReconcileModeParallel))
+		env.T.Cleanup(func() {
+			undo := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, patch, v1.AnnotationReconcileMode, "null"))
+			env.Must(env.Client.Patch(framework.CleanupContext(env.T), xrd, undo))
+		})
+	}
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		random := rand.New(rand.NewPCG(framework.FirstSeed, 0))
+		p := newPlatform(t, framework.AppKind, nil)
+		optOut(p.Env)
+		if len(playScheduler(p, random)) == 0 {
+			t.Error("no cluster was overbooked")
+		}
+		if len(playAllocator(newAllocator(t, framework.AppKind), framework.AppKind, random)) == 0 {
+			t.Error("no ranges overlapped")
+		}
+	})
+}
