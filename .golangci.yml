@@ -272,6 +272,12 @@ linters:
             - {pkg: log, desc: the tracker does not log}
             - {pkg: net, desc: the tracker has no client}
             - {pkg: time, desc: the tracker has no clock}
+        # The queue has no client, and does not know the engine's controllers.
+        queue:
+          list-mode: strict
+          files: ["**/internal/engine/queue/**", "!$test"]
+          allow: [$gostd, k8s.io/apimachinery/, k8s.io/client-go/util/workqueue$, k8s.io/utils/,
+            sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue$, sigs.k8s.io/controller-runtime/pkg/reconcile$]
         # The breaker receives the time as an argument.
         breaker:
           list-mode: strict

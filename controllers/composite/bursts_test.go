@@ -64,7 +64,7 @@ func TestClassifyChanges(t *testing.T) {
 	}
 }
 
-func TestGracePeriodsAndRetriesDoNotWaitForBursts(t *testing.T) {
+func TestGracePeriodSkipsBursts(t *testing.T) {
 	f := newFixture(t)
 	f.reconciler.config.DeletionGracePeriod = 10 * time.Second
 	database := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{
@@ -74,12 +74,12 @@ func TestGracePeriodsAndRetriesDoNotWaitForBursts(t *testing.T) {
 		name    string
 		desired map[string]*fnv1.Resource
 		err     error
-		urgent  bool
+		skips   bool
 	}{
 		{name: "creation", desired: database},
-		{name: "grace period", urgent: true},
+		{name: "grace period", skips: true},
 		{name: "desired again", desired: database},
-		{name: "failure", err: errors.New("invalid input"), urgent: true},
+		{name: "failure", err: errors.New("invalid input")},
 	} {
 		f.runErr, f.respond = step.err, func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 			return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: step.desired}}
@@ -87,8 +87,8 @@ func TestGracePeriodsAndRetriesDoNotWaitForBursts(t *testing.T) {
 		if _, err := f.reconcile(t); !errors.Is(err, step.err) {
 			t.Fatalf("%s: got error %v, want %v", step.name, err, step.err)
 		}
-		if got := f.outcome(t); got.Urgent != step.urgent {
-			t.Errorf("%s: got %+v, want Urgent=%t", step.name, got, step.urgent)
+		if got := f.outcome(t); got.SkipBursts != step.skips {
+			t.Errorf("%s: got %+v, want SkipBursts=%t", step.name, got, step.skips)
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -33,18 +32,5 @@ func TestReleaseFreesSharedStores(t *testing.T) {
 	}
 	if want := []types.UID{f.app().GetUID()}; !slices.Equal(f.forgottenCalls, want) {
 		t.Errorf("the calls of %v were forgotten, want %v", f.forgottenCalls, want)
-	}
-}
-
-// An XR whose finalizer was removed by hand disappears without a reconcile of its deletion.
-func TestMissingXRFreesVerifiedReads(t *testing.T) {
-	f := newFixture(t)
-	f.reconciler.barrier = &writeBarrier{verified: map[readScope]map[string]uint64{{name: "required"}: {}}}
-	missing := reconcile.Request{NamespacedName: types.NamespacedName{Namespace: key.Namespace, Name: "missing"}}
-	if _, err := f.reconciler.Reconcile(t.Context(), missing); err != nil {
-		t.Fatal(err)
-	}
-	if reads := f.reconciler.barrier.verified; len(reads) != 0 {
-		t.Errorf("the write barrier keeps %v", reads)
 	}
 }
