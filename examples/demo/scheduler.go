@@ -14,8 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/crosswatch-io/crosswatch/examples/scheduler/agent"
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/burst"
 )
 
@@ -61,20 +63,32 @@ func (d *demo) installScheduler() action {
 		d.startCluster,
 		func(ctx context.Context) error { return d.apply(ctx, "imageconfig.yaml", "") },
 		d.startOperator,
-		d.note("Installing the example's kinds, Composition and function..."),
+		d.note("Installing the example's kinds, Compositions and function..."),
 		func(ctx context.Context) error {
 			_, err := d.plane.Kubectl(ctx, "apply", "-f", filepath.Join(schedulerManifests, "local", "access.yaml"))
 			return err
 		},
 		d.applyScheduler("base"),
 		d.expect("functions", healthyPath, counts{"True": 1}),
-		d.expect("xrds", establishedPath, counts{"True": 1}),
+		d.expect("xrds", establishedPath, counts{"True": 3}),
+		d.startAgent,
 		d.note("Cluster east is ready and runs a notebook. Cluster west is not ready."),
 		d.applyScheduler("samples"),
+		d.expect("inferenceclusters,modelreplicas", readyPath, counts{"True": 3}),
 		// The API server delays creates by two seconds for a newly established CRD. A dry run keeps
 		// that delay out of the measurements.
 		d.createDeployment("chat.yaml", metav1.DryRunAll),
 	)
+}
+
+func (d *demo) startAgent(ctx context.Context) error {
+	const startupTime = 100 * time.Millisecond
+	admin, err := client.NewWithWatch(d.plane.AdminConfig(), client.Options{})
+	if err != nil {
+		return err
+	}
+	d.cleanups = append(d.cleanups, agent.Start(ctx, admin, startupTime))
+	return nil
 }
 
 func (d *demo) scheduleReplicas() action {
@@ -82,7 +96,7 @@ func (d *demo) scheduleReplicas() action {
 		d.note("Deployment team-a/chat asks for 2 replicas of 4 GPUs; 4 are free on east."),
 		d.showLatency(d.createDeployment("chat.yaml"), "chat-0", "east"),
 		d.expect("modeldeployments", deploymentPath, counts{chatWaits: 1}),
-		d.expectReplicas("notebook=east", "chat-0=east", "chat-1="),
+		d.expectReplicas("notebook=east", "chat-0=east"),
 
 		d.note("chat-1 is unschedulable. Cluster west becomes ready."),
 		d.showLatency(d.setWestReady(true), "chat-1", "west"),
@@ -92,7 +106,7 @@ func (d *demo) scheduleReplicas() action {
 		d.note("Deployment team-b/embed asks for 2 replicas of 4 GPUs; 4 are free on west."),
 		d.showLatency(d.createDeployment("embed.yaml"), "embed-0", "west"),
 		d.expect("modeldeployments", deploymentPath, counts{chatRuns: 1, "embed scheduled=1 unschedulable=1": 1}),
-		d.expectReplicas("notebook=east", "chat-0=east", "chat-1=west", "embed-0=west", "embed-1="),
+		d.expectReplicas("notebook=east", "chat-0=east", "chat-1=west", "embed-0=west"),
 
 		d.note("embed-1 is unschedulable. Replica research/notebook, which had 4 GPUs of east, is deleted."),
 		d.showLatency(d.deleteNotebook, "embed-1", "east"),
@@ -187,7 +201,12 @@ func (d *demo) expectAllScheduled() action {
 	return sequence(
 		d.expectReplicas("chat-0=east", "chat-1=west", "embed-0=west", "embed-1=east"),
 		d.expect("modeldeployments", health, counts{"True True True": 2}), //nolint:dupword // Three columns.
-		d.expect("dependencywatchstatuses", tracking, counts{"cluster 2 True": 1, schedulerXRD + " 2 True": 1}),
+		d.expect("dependencywatchstatuses", tracking, counts{
+			"cluster 8 True":                                 1,
+			schedulerXRD + " 2 True":                         1,
+			"inferenceclusters.inference.example.org 2 True": 1,
+			"modelreplicas.inference.example.org 4 True":     1,
+		}),
 	)
 }
 

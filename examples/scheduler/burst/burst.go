@@ -38,6 +38,7 @@ var (
 	clusters    = example.WithResource("inferenceclusters")
 	deployments = example.WithResource("modeldeployments")
 	replicas    = example.WithResource("modelreplicas")
+	servers     = example.WithResource("modelservers")
 )
 
 // A Burst is one run of the scenario. It is not safe for concurrent use.
@@ -101,15 +102,15 @@ func (b *Burst) WaitCreated(ctx context.Context, n int) error {
 	return b.watchUntil(ctx, func() bool { return len(b.placement) >= n })
 }
 
-// WaitFull waits until all replicas exist and every cluster is exactly full.
+// WaitFull waits until no cluster has free GPUs.
 func (b *Burst) WaitFull(ctx context.Context) error {
 	return b.watchUntil(ctx, func() bool {
 		for i := range b.clusters {
-			if b.replicasOn(name(i)) != replicasPerCluster {
+			if b.replicasOn(name(i)) < replicasPerCluster {
 				return false
 			}
 		}
-		return len(b.placement) == deploymentCount*replicasPerDeployment
+		return true
 	})
 }
 
@@ -117,8 +118,8 @@ func (b *Burst) WaitFull(ctx context.Context) error {
 func (b *Burst) Finish(ctx context.Context) error {
 	defer b.events.Stop()
 	b.finishing = true
-	// The replicas are deleted explicitly, because the demo has no garbage collector.
-	for _, resource := range []schema.GroupVersionResource{deployments, replicas} {
+	// Composed resources are deleted explicitly, because the demo has no garbage collector.
+	for _, resource := range []schema.GroupVersionResource{deployments, replicas, servers} {
 		if err := deleteAll(ctx, b.client.Resource(resource).Namespace(b.namespace), metav1.ListOptions{}); err != nil {
 			return fmt.Errorf("delete %s: %w", resource.Resource, err)
 		}

@@ -151,11 +151,11 @@ func (c *testCluster) installExample() {
 	c.kubectl("apply", "-k", filepath.Join(exampleDir, "local"))
 	c.kubectl("annotate", "--overwrite", "functions.pkg.crossplane.io/scheduler",
 		"render.crossplane.io/runtime-development-target="+c.serveScheduler())
-	c.kubectl("wait", "--for=condition=Established", "--timeout=2m", "xrd/modeldeployments.inference.example.org")
+	c.kubectl("wait", "--for=condition=Established", "--timeout=2m", "xrd", "--all")
 	c.kubectl("apply", "-k", filepath.Join(exampleDir, "samples"))
 	c.kubectl("apply", "-f", filepath.Join(exampleDir, "samples", "chat.yaml"))
 	c.waitScheduled(1)
-	c.kubectl("wait", "--for=condition=Synced", "--timeout=2m", "-n", "team-a", "modeldeployment/chat")
+	c.kubectl("wait", "--for=condition=Synced", "--timeout=2m", "-A", "--all", "modeldeployments,modelreplicas")
 	// The garbage collector discovers new kinds only every 30 seconds.
 	if err := c.plane.RestartControllerManager(c.t.Context()); err != nil {
 		c.t.Fatal(err)
@@ -181,7 +181,7 @@ func (c *testCluster) waitConverged(before string) string {
 // resourceVersions lists the example's objects with their resource versions.
 func (c *testCluster) resourceVersions() string {
 	c.t.Helper()
-	return c.kubectl("get", "-A", "modeldeployments,modelreplicas,compositionrevisions,crds,clusterroles", "-o",
+	return c.kubectl("get", "-A", "modeldeployments,modelreplicas,modelservers,compositionrevisions,crds,clusterroles", "-o",
 		`jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.resourceVersion}{"\n"}{end}`)
 }
 
@@ -228,7 +228,7 @@ func (c *testCluster) uninstall() {
 func (c *testCluster) deleteInstallationByMistake() {
 	c.t.Helper()
 	snapshot := func() string {
-		return c.kubectl("get", "-A", "crds,namespaces,xrds,compositions,compositionrevisions,functions,modeldeployments,modelreplicas,"+
+		return c.kubectl("get", "-A", "crds,namespaces,xrds,compositions,compositionrevisions,functions,modeldeployments,modelreplicas,modelservers,"+
 			"managedresourcedefinitions,buckets.storage.example.org", "-o",
 			`jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`)
 	}
@@ -278,6 +278,7 @@ func TestUpgradeAndUninstall(t *testing.T) {
 	}
 	s.kubectl("label", "inferencecluster", "west", "ready=true", "--overwrite")
 	s.waitScheduled(2)
+	s.kubectl("wait", "--for=create", "--timeout=2m", "-n", "team-a", "modelserver/chat-1")
 	s.createManagedResource()
 	s.protectAll()
 	s.waitDenied(confirmation, "-n", "team-a", "modeldeployment/chat")
@@ -292,9 +293,10 @@ func TestUpgradeAndUninstall(t *testing.T) {
 	s.deleteInstallationByMistake()
 
 	// Cascading deletes the XRs and composed resources, although they are protected. Only user-created objects remain.
+	s.bash(".", `kubectl create -f - <<<'{"apiVersion": "inference.example.org/v1alpha1", "kind": "ModelServer", "metadata": {"name": "manual", "namespace": "team-a"}}'`)
 	s.kubectl("annotate", "xrd", "--all", "crosswatch.io/cascade-deletion=true")
 	s.kubectl("delete", "xrd", "--all", "--timeout=2m")
-	s.eventually(equals("modelreplica.inference.example.org/notebook"), "get", "-A", "modelreplicas", "-o", "name")
+	s.eventually(equals("modelserver.inference.example.org/manual"), "get", "-A", "modelservers", "-o", "name")
 	s.eventually(func(got string) bool { return strings.Contains(got, "crosswatch-in-use") }, "get", "validatingadmissionpolicybindings", "-o", "name")
 	s.kubectl("delete", "managedresourcedefinitions", "--all")
 	s.kubectl("wait", "--for=delete", "--timeout=2m", "crd/buckets.storage.example.org")

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/examples/scheduler/agent"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -32,7 +33,7 @@ import (
 type restoreCluster struct {
 	t      *testing.T
 	plane  *controlplane.ControlPlane
-	client client.Client
+	client client.WithWatch
 	dns    *nameserver.Server
 	// pods holds the names of the function Deployments that are being served.
 	pods map[string]bool
@@ -46,8 +47,9 @@ func newRestoreCluster(t *testing.T) *restoreCluster {
 	scheme, err := app.NewScheme()
 	framework.Must(c.t, err)
 	c.plane = framework.StartControlPlane(t, controlplane.Config{ControllerManager: true})
-	c.client, err = client.New(c.plane.AdminConfig(), client.Options{Scheme: scheme})
+	c.client, err = client.NewWithWatch(c.plane.AdminConfig(), client.Options{Scheme: scheme})
 	framework.Must(c.t, err)
+	t.Cleanup(agent.Start(t.Context(), c.client, 0))
 	return c
 }
 
@@ -119,6 +121,8 @@ func (c *restoreCluster) waitHealthy(except ...string) {
 		{"example.org/v1", "DatabaseClaim", []string{"Synced", "Ready"}},
 		{"protection.crossplane.io/v1beta1", "ClusterUsage", []string{"Ready"}},
 		{"example.org/v1", "Website", []string{"Synced", "Ready"}},
+		{"inference.example.org/v1alpha1", "InferenceCluster", []string{"Synced", "Ready"}},
+		{"inference.example.org/v1alpha1", "ModelReplica", []string{"Synced", "Ready"}},
 		{"inference.example.org/v1alpha1", "ModelDeployment", []string{"Synced", "Ready"}},
 	}
 	for _, k := range kinds {

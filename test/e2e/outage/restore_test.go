@@ -110,7 +110,7 @@ func (c *restoreCluster) populate() {
 		framework.Must(c.t, c.client.Create(c.t.Context(), fn))
 	}
 	framework.Must(c.t, c.plane.ApplyKustomize(c.t.Context(), scheduler+"base"))
-	framework.Must(c.t, c.plane.ApplyKustomize(c.t.Context(), scheduler+"samples"))
+	c.eventually(func() error { return c.plane.ApplyKustomize(c.t.Context(), scheduler+"samples") })
 	c.kubectl("label", "inferencecluster", "west", "ready=true", "--overwrite")
 	// The example's access.yaml is left out: config/default grants these kinds.
 	c.apply("testdata/platform.yaml", compositions+"definition.yaml", compositions+"patches.yaml",
@@ -127,7 +127,8 @@ func (c *restoreCluster) populate() {
 	c.kubectl("patch", "functions.pkg.crossplane.io/database", "--type=merge", "-p", `{"spec":{"package":"registry.example.org/functions/database:v0.2.0"}}`)
 	c.waitHealthy()
 	c.kubectl("wait", "--for=create", "--timeout="+framework.Timeout.String(), "dws/cluster", "dws/databases.example.org",
-		"dws/stacks.example.org", "dws/websites.example.org", "dws/modeldeployments.inference.example.org")
+		"dws/stacks.example.org", "dws/websites.example.org", "dws/modeldeployments.inference.example.org",
+		"dws/inferenceclusters.inference.example.org", "dws/modelreplicas.inference.example.org")
 }
 
 func (c *restoreCluster) apply(files ...string) {

@@ -5,56 +5,20 @@ package scenarios
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/yaml"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/scheduler"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
-
-const schedulerGroup = "inference.example.org"
-
-// installScheduler installs the scheduler example, and returns its Composition.
-func installScheduler(env *framework.Env) *v1.Composition {
-	env.T.Helper()
-	read := func(file string, into any) {
-		content, err := os.ReadFile(framework.Path("examples/scheduler/manifests/base/" + file + ".yaml"))
-		env.Must(err)
-		env.Must(yaml.Unmarshal(content, into))
-	}
-	env.ServeFunction("scheduler", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		return scheduler.Server{}.RunFunction(env.T.Context(), req)
-	})
-	var last *unstructured.Unstructured
-	for _, file := range []string{"access", "inferencecluster", "modelreplica", "modeldeployment"} {
-		last = &unstructured.Unstructured{}
-		read(file, last)
-		env.Create(last)
-	}
-	env.WaitCondition(last, "Established", "True", "WatchingCompositeResource")
-	env.WaitCreatable(schema.GroupVersionKind{Group: schedulerGroup, Kind: "ModelDeployment"})
-	// A shared operator's watches of these kinds outlive the test's ClusterRoles.
-	for _, resource := range []string{"inferenceclusters", "modelreplicas", "modeldeployments"} {
-		env.ExpectForbidden(resource)
-	}
-	c := &v1.Composition{}
-	read("composition", c)
-	c.Spec.Pipeline[0].FunctionRef.Name = env.FunctionName("scheduler")
-	rollouttest.ShortenGracePeriod(c)
-	env.Create(c)
-	return c
-}
 
 // routeReplicas composes a ConfigMap for each scheduled replica of the deployment "model-0". It also requires
 // the other deployments, which makes the XR a consumer of all.
@@ -94,9 +58,9 @@ func TestRolloutOfTheSchedulerFinishesWhileTenantsScale(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		base := framework.New(t)
 		env := &rollouttest.Env{Env: base, Composition: installScheduler(base)}
+		framework.Update(base, env.Composition, rollouttest.ShortenGracePeriod)
 		version := schema.GroupVersion{Group: schedulerGroup, Version: "v1alpha1"}
-		env.Create(&unstructured.Unstructured{Object: env.ParseYAML(
-			`{apiVersion: %s, kind: InferenceCluster, metadata: {name: east, labels: {ready: "true"}}, spec: {gpus: 16}}`, version)})
+		createInferenceCluster(base, "east", 16)
 		env.ServeFunction("label", labelReplicas)
 		xrs := env.CreateXRs(version.WithKind("ModelDeployment"), "model", 3, func(int) map[string]any {
 			return map[string]any{"replicas": int64(2), "gpusPerReplica": int64(1)}

@@ -4,16 +4,13 @@
 // Package placement assigns a deployment's replicas to clusters. It is stateless, and its result
 // does not depend on the order of the clusters or of other deployments' replicas.
 //
-// A cluster is overcommitted if it shrinks, or if deployments are placed concurrently. Deployments
-// cannot move each other's replicas, so they all resolve this by the same rule: replicas keep their
-// place, oldest first, as long as they fit. The conflict ends once each deployment has been placed
-// again.
+// It never evicts a replica, because a model takes long to load. If two deployments were given the
+// same GPUs, their cluster would stay overcommitted.
 package placement
 
 import (
-	"cmp"
+	"maps"
 	"slices"
-	"time"
 )
 
 // Cluster is a cluster that is ready to run replicas.
@@ -30,116 +27,43 @@ type Replica struct {
 	GPUs int64
 	// Cluster is the assigned cluster, or empty if the replica is unscheduled.
 	Cluster string
-	// Created is the creation time, or zero if the replica does not exist yet.
-	Created time.Time
 }
 
 // Place returns the cluster for each replica in own, or "" if none has capacity. The replicas in
 // others consume capacity and never move.
 //
-// A scheduled replica stays unless its cluster is no longer ready or older replicas fill it. The
-// rest are assigned, in order, to the cluster with the most free GPUs. Ties are broken by name.
-// Place does not modify its arguments.
+// A scheduled replica stays while its cluster is ready. The rest are assigned, in order, to the
+// cluster with the most free GPUs. Ties are broken by name. Place does not modify its arguments.
 func Place(clusters []Cluster, others, own []Replica) []string {
-	states := newClusterStates(clusters, others, own)
-	placed := make([]string, len(own))
-	for i, r := range own {
-		if state, ok := states[r.Cluster]; ok && state.keeps(r) {
-			placed[i] = r.Cluster
-			state.free -= r.GPUs
+	free := make(map[string]int64, len(clusters))
+	for _, c := range clusters {
+		free[c.Name] = c.GPUs
+	}
+	for _, r := range slices.Concat(others, own) {
+		if _, ready := free[r.Cluster]; ready {
+			free[r.Cluster] -= r.GPUs
 		}
 	}
 
+	placed := make([]string, len(own))
 	for i, r := range own {
-		if placed[i] != "" {
-			continue
-		}
-		if state := mostFree(states, r.GPUs); state != nil {
-			placed[i] = state.name
-			state.free -= r.GPUs
+		if _, ready := free[r.Cluster]; ready {
+			placed[i] = r.Cluster
+		} else if best := mostFree(free); best != "" && free[best] >= r.GPUs {
+			placed[i] = best
+			free[best] -= r.GPUs
 		}
 	}
 	return placed
 }
 
-// clusterState tracks one cluster's capacity during placement.
-type clusterState struct {
-	name string
-	gpus int64
-	// free is the number of unallocated GPUs. It is negative if the cluster is overcommitted.
-	free int64
-	// replicas are the replicas assigned to the cluster, oldest first.
-	replicas []Replica
-}
-
-// newClusterStates returns the initial state of each cluster, keyed by name.
-func newClusterStates(clusters []Cluster, others, own []Replica) map[string]*clusterState {
-	states := make(map[string]*clusterState, len(clusters))
-	for _, c := range clusters {
-		states[c.Name] = &clusterState{name: c.Name, gpus: c.GPUs, free: c.GPUs}
-	}
-	for _, r := range others {
-		if state, ok := states[r.Cluster]; ok {
-			state.replicas = append(state.replicas, r)
-			state.free -= r.GPUs
-		}
-	}
-	for _, r := range own {
-		if state, ok := states[r.Cluster]; ok {
-			state.replicas = append(state.replicas, r)
-		}
-	}
-	for _, state := range states {
-		slices.SortFunc(state.replicas, byAge)
-	}
-	return states
-}
-
-// keeps reports whether replica still fits after all older replicas that fit.
-func (s *clusterState) keeps(replica Replica) bool {
-	var used int64
-	for _, other := range s.replicas {
-		fits := used+other.GPUs <= s.gpus
-		if byAge(other, replica) == 0 {
-			return fits
-		}
-		if fits {
-			used += other.GPUs
-		}
-	}
-	return false
-}
-
-// mostFree returns the cluster with the most free GPUs, or nil if none has enough.
-func mostFree(states map[string]*clusterState, gpus int64) *clusterState {
-	var best *clusterState
-	for _, r := range states {
-		if r.free < gpus {
-			continue
-		}
-		if best == nil {
-			best = r
-			continue
-		}
-		winsTie := r.free == best.free && r.name < best.name
-		if r.free > best.free || winsTie {
-			best = r
+// mostFree returns the cluster with the most free GPUs, or "" if there is no cluster.
+func mostFree(free map[string]int64) string {
+	var best string
+	for _, name := range slices.Sorted(maps.Keys(free)) {
+		if best == "" || free[name] > free[best] {
+			best = name
 		}
 	}
 	return best
-}
-
-// byAge orders replicas oldest first, then by namespace and name. Uncreated replicas sort last.
-func byAge(a, b Replica) int {
-	if a.Created.IsZero() != b.Created.IsZero() {
-		if a.Created.IsZero() {
-			return 1
-		}
-		return -1
-	}
-	return cmp.Or(
-		a.Created.Compare(b.Created),
-		cmp.Compare(a.Namespace, b.Namespace),
-		cmp.Compare(a.Name, b.Name),
-	)
 }

@@ -6,15 +6,11 @@ package placement
 import (
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
 
 func TestPlace(t *testing.T) {
-	morning := time.Date(2030, 1, 1, 8, 0, 0, 0, time.UTC)
-	noon := morning.Add(4 * time.Hour)
-
 	cases := map[string]struct {
 		reason   string
 		clusters []Cluster
@@ -52,7 +48,7 @@ func TestPlace(t *testing.T) {
 		"OthersTakeCapacity": {
 			reason:   "replicas in every namespace use up a cluster",
 			clusters: []Cluster{{Name: "east", GPUs: 8}},
-			others:   []Replica{{Namespace: "b", Name: "notebook", GPUs: 4, Cluster: "east", Created: morning}},
+			others:   []Replica{{Namespace: "b", Name: "notebook", GPUs: 4, Cluster: "east"}},
 			own: []Replica{
 				{Namespace: "a", Name: "chat-0", GPUs: 4},
 				{Namespace: "a", Name: "chat-1", GPUs: 4},
@@ -63,8 +59,8 @@ func TestPlace(t *testing.T) {
 			reason:   "unscheduled replicas and those on unready clusters use no capacity",
 			clusters: []Cluster{{Name: "east", GPUs: 4}},
 			others: []Replica{
-				{Namespace: "b", Name: "waiting", GPUs: 4, Created: morning},
-				{Namespace: "b", Name: "elsewhere", GPUs: 4, Cluster: "north", Created: morning},
+				{Namespace: "b", Name: "waiting", GPUs: 4},
+				{Namespace: "b", Name: "elsewhere", GPUs: 4, Cluster: "north"},
 			},
 			own:  []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4}},
 			want: []string{"east"},
@@ -72,54 +68,24 @@ func TestPlace(t *testing.T) {
 		"PlacedStay": {
 			reason:   "a replica does not move to a cluster that has become emptier than its own",
 			clusters: []Cluster{{Name: "east", GPUs: 8}, {Name: "west", GPUs: 64}},
-			own:      []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "east", Created: morning}},
+			own:      []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "east"}},
 			want:     []string{"east"},
 		},
 		"ClusterNoLongerReady": {
 			reason:   "replicas on an unready cluster move if there is capacity",
 			clusters: []Cluster{{Name: "east", GPUs: 4}},
 			own: []Replica{
-				{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "west", Created: morning},
-				{Namespace: "a", Name: "chat-1", GPUs: 4, Cluster: "west", Created: morning},
+				{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "west"},
+				{Namespace: "a", Name: "chat-1", GPUs: 4, Cluster: "west"},
 			},
 			want: []string{"east", ""},
 		},
-		"OvercommittedNewerMoves": {
-			reason:   "the newer replica leaves an overcommitted cluster",
+		"OvercommittedStays": {
+			reason:   "a replica stays on an overcommitted cluster",
 			clusters: []Cluster{{Name: "east", GPUs: 4}, {Name: "west", GPUs: 4}},
-			others:   []Replica{{Namespace: "b", Name: "embed-0", GPUs: 4, Cluster: "east", Created: morning}},
-			own:      []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "east", Created: noon}},
-			want:     []string{"west"},
-		},
-		"OvercommittedOlderStays": {
-			reason:   "the older replica stays on an overcommitted cluster",
-			clusters: []Cluster{{Name: "east", GPUs: 4}, {Name: "west", GPUs: 4}},
-			others:   []Replica{{Namespace: "b", Name: "embed-0", GPUs: 4, Cluster: "east", Created: noon}},
-			own:      []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "east", Created: morning}},
+			others:   []Replica{{Namespace: "b", Name: "embed-0", GPUs: 4, Cluster: "east"}},
+			own:      []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "east"}},
 			want:     []string{"east"},
-		},
-		"OvercommittedSameAge": {
-			reason:   "timestamps have a resolution of one second, so names break the tie",
-			clusters: []Cluster{{Name: "east", GPUs: 4}},
-			others:   []Replica{{Namespace: "a", Name: "embed-0", GPUs: 4, Cluster: "east", Created: morning}},
-			own:      []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "east", Created: morning}},
-			want:     []string{"east"},
-		},
-		"OvercommittedSmallOneFits": {
-			reason:   "a replica that must leave anyway does not displace a newer one that fits",
-			clusters: []Cluster{{Name: "east", GPUs: 8}},
-			others: []Replica{
-				{Namespace: "b", Name: "embed-0", GPUs: 4, Cluster: "east", Created: morning},
-				{Namespace: "b", Name: "embed-1", GPUs: 8, Cluster: "east", Created: morning},
-			},
-			own:  []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "east", Created: noon}},
-			want: []string{"east"},
-		},
-		"ExceedsClusterCapacity": {
-			reason:   "a replica that needs more than before leaves if that no longer fits",
-			clusters: []Cluster{{Name: "east", GPUs: 4}, {Name: "west", GPUs: 8}},
-			own:      []Replica{{Namespace: "a", Name: "chat-0", GPUs: 8, Cluster: "east", Created: morning}},
-			want:     []string{"west"},
 		},
 	}
 

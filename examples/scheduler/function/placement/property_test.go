@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
@@ -33,7 +32,6 @@ func drawFleet(t *rapid.T) fleet {
 			r := Replica{Namespace: fmt.Sprintf("team-%d", d), Name: fmt.Sprintf("model-%d", i)}
 			r.GPUs = rapid.Int64Range(1, 5).Draw(t, "gpus")
 			if rapid.Bool().Draw(t, "exists") {
-				r.Created = time.Unix(rapid.Int64Range(1, 4).Draw(t, "created"), 0)
 				r.Cluster = rapid.SampledFrom(append([]string{""}, names...)).Draw(t, "cluster")
 			}
 			replicas = append(replicas, r)
@@ -61,9 +59,6 @@ func (f fleet) place(deployment int, others []Replica) bool {
 	for i, cluster := range Place(f.clusters, others, own) {
 		changed = changed || own[i].Cluster != cluster
 		own[i].Cluster = cluster
-		if own[i].Created.IsZero() {
-			own[i].Created = time.Unix(100, 0)
-		}
 	}
 	return changed
 }
@@ -84,7 +79,7 @@ func TestPropertyPlacementIsSound(t *testing.T) {
 		f.place(0, others)
 		after := f.deployments[0]
 
-		sums, occupied := used(others, after), used(others, before)
+		sums := used(others, after)
 		capacity := map[string]int64{}
 		for _, c := range f.clusters {
 			capacity[c.Name] = c.GPUs
@@ -102,9 +97,8 @@ func TestPropertyPlacementIsSound(t *testing.T) {
 			}
 		}
 		for i, r := range before {
-			gpus, ready := capacity[r.Cluster]
-			if ready && occupied[r.Cluster] <= gpus && after[i].Cluster != r.Cluster {
-				t.Fatalf("%s left %q, which takes replicas and is not overcommitted", r.Name, r.Cluster)
+			if _, ready := capacity[r.Cluster]; ready && after[i].Cluster != r.Cluster {
+				t.Fatalf("%s left %q, which takes replicas", r.Name, r.Cluster)
 			}
 		}
 	})
@@ -149,37 +143,6 @@ func TestPropertyOrderDoesNotMatter(t *testing.T) {
 		)
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("placement depends on the order of clusters or replicas: -want, +got:\n%s", diff)
-		}
-	})
-}
-
-// In the worst case, all deployments are placed from the same snapshot. They must then converge.
-func TestPropertyRacingDeploymentsAgree(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		f := drawFleet(t)
-		views := make([][]Replica, len(f.deployments))
-		for d := range f.deployments {
-			views[d] = slices.Clone(f.others(d))
-		}
-		for d := range f.deployments {
-			f.place(d, views[d])
-		}
-
-		turns := 0
-		for changed := true; changed; turns++ {
-			changed = false
-			for d := range f.deployments {
-				changed = f.place(d, f.others(d)) || changed
-			}
-			if turns > 25 {
-				t.Fatal("deployments keep moving their replicas")
-			}
-		}
-		sums := used(f.deployments...)
-		for _, c := range f.clusters {
-			if sums[c.Name] > c.GPUs {
-				t.Fatalf("%q stays overcommitted: %d of %d GPUs used", c.Name, sums[c.Name], c.GPUs)
-			}
 		}
 	})
 }

@@ -20,52 +20,58 @@ const (
 // compose adds the desired replicas and XR status to rsp. placed[i] is the cluster of v.own[i].
 func compose(rsp *fnv1.RunFunctionResponse, v view, placed []string) error {
 	scheduled := 0
-	if rsp.Desired.Resources == nil {
-		rsp.Desired.Resources = make(map[string]*fnv1.Resource, len(placed))
-	}
 	for i, cluster := range placed {
-		replica, err := newReplica(v.own[i].Name, v.own[i].GPUs, cluster)
-		if err != nil {
-			return fmt.Errorf("compose replica %d: %w", i, err)
+		observed, exists := v.observed[resourceName(i)]
+		if cluster == "" && !exists {
+			continue
 		}
+		spec := map[string]any{"gpus": v.own[i].GPUs}
 		if cluster != "" {
+			spec["clusterName"] = cluster
 			scheduled++
+		}
+		replica, err := newResource(kindModelReplica, v.own[i].Name, spec, observed.isReadyOn(cluster))
+		if err != nil {
+			return err
 		}
 		rsp.Desired.Resources[resourceName(i)] = replica
 	}
 
-	if err := setStatus(rsp.Desired, scheduled, len(placed)-scheduled); err != nil {
-		return fmt.Errorf("set the ModelDeployment's status: %w", err)
+	unschedulable := len(placed) - scheduled
+	if err := setStatus(rsp.Desired, map[string]any{"scheduled": scheduled, "unschedulable": unschedulable}); err != nil {
+		return err
+	}
+	if unschedulable > 0 {
+		// By default, an XR is ready when the resources that it does compose are ready.
+		rsp.Desired.Composite.Ready = fnv1.Ready_READY_FALSE
 	}
 	rsp.Conditions = append(rsp.Conditions, scheduledCondition(v.deployment, scheduled))
 	return nil
 }
 
-// newReplica returns a desired replica, which is ready if it has a cluster.
-func newReplica(name string, gpus int64, cluster string) (*fnv1.Resource, error) {
-	ready := fnv1.Ready_READY_FALSE
-	spec := map[string]any{"gpus": gpus}
-	if cluster != "" {
-		ready = fnv1.Ready_READY_TRUE
-		spec["clusterName"] = cluster
-	}
+// newResource returns a desired resource of one of the example's kinds.
+func newResource(kind, name string, spec map[string]any, ready bool) (*fnv1.Resource, error) {
 	object, err := structpb.NewStruct(map[string]any{
 		"apiVersion": apiVersion,
-		"kind":       kindModelReplica,
+		"kind":       kind,
 		"metadata":   map[string]any{"name": name},
 		"spec":       spec,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("encode: %w", err)
+		return nil, fmt.Errorf("encode %s %s: %w", kind, name, err)
 	}
-	return &fnv1.Resource{Resource: object, Ready: ready}, nil
+	desired := &fnv1.Resource{Resource: object, Ready: fnv1.Ready_READY_FALSE}
+	if ready {
+		desired.Ready = fnv1.Ready_READY_TRUE
+	}
+	return desired, nil
 }
 
-// setStatus sets the replica counts in the XR's status, preserving fields from earlier steps.
-func setStatus(desired *fnv1.State, scheduled, unschedulable int) error {
-	status, err := structpb.NewValue(map[string]any{"scheduled": scheduled, "unschedulable": unschedulable})
+// setStatus sets fields of the XR's status, preserving those from earlier steps.
+func setStatus(desired *fnv1.State, fields map[string]any) error {
+	status, err := structpb.NewValue(fields)
 	if err != nil {
-		return fmt.Errorf("encode: %w", err)
+		return fmt.Errorf("encode the status: %w", err)
 	}
 	if desired.Composite == nil {
 		desired.Composite = &fnv1.Resource{}

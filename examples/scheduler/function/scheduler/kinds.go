@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -16,6 +17,7 @@ const (
 	apiVersion           = "inference.example.org/v1alpha1"
 	kindInferenceCluster = "InferenceCluster"
 	kindModelReplica     = "ModelReplica"
+	kindModelServer      = "ModelServer"
 
 	// labelReady is "true" on clusters that accept replicas.
 	labelReady = "ready"
@@ -36,6 +38,9 @@ type inferenceCluster struct {
 	Spec     struct {
 		GPUs int64 `json:"gpus"`
 	} `json:"spec"`
+	Status struct {
+		GPUs int64 `json:"gpus"`
+	} `json:"status"`
 }
 
 // modelReplica holds the ModelReplica fields that the scheduler reads.
@@ -45,6 +50,19 @@ type modelReplica struct {
 		GPUs        int64  `json:"gpus"`
 		ClusterName string `json:"clusterName"`
 	} `json:"spec"`
+	Status struct {
+		Conditions []metav1.Condition `json:"conditions"`
+	} `json:"status"`
+}
+
+// isReadyOn reports whether the replica serves on the cluster. After a move, its Ready condition
+// describes the previous cluster until the replica has been reconciled.
+func (r modelReplica) isReadyOn(cluster string) bool {
+	ready := meta.FindStatusCondition(r.Status.Conditions, "Ready")
+	if ready == nil || ready.ObservedGeneration != r.Metadata.Generation {
+		return false
+	}
+	return ready.Status == metav1.ConditionTrue && r.Spec.ClusterName == cluster
 }
 
 // read decodes a resource into T.

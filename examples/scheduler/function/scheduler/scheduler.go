@@ -4,12 +4,15 @@
 // Package scheduler is a composition function that places a ModelDeployment's replicas on clusters.
 //
 // It requires all ready clusters and all replicas in every namespace. A replica that does not fit
-// is composed without a cluster. That is not an error: the XR reports it in its status and
-// Scheduled condition, and is reconciled again when a cluster or replica changes.
+// is not created. That is not an error: the XR reports it in its status and Scheduled condition,
+// and is reconciled again when a cluster or replica changes.
+//
+// Clusters and replicas are XRs too. The same function composes them, to keep the example small.
 package scheduler
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -22,6 +25,7 @@ import (
 const (
 	requiredClusters = "ready-clusters"
 	requiredReplicas = "replicas"
+	composedServer   = "server"
 
 	// ttl is the function SDKs' default. The response depends only on the request, so the
 	// Composition raises it with the crosswatch.io/response-ttl annotation.
@@ -33,44 +37,82 @@ type Server struct {
 	fnv1.UnimplementedFunctionRunnerServiceServer
 }
 
-// RunFunction places the replicas of the request's ModelDeployment. It reports malformed input as a
-// fatal result and never returns an error.
+// RunFunction composes the request's InferenceCluster, ModelReplica or ModelDeployment. It reports
+// malformed input as a fatal result and never returns an error.
 func (Server) RunFunction(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	rsp := newResponse(req)
-	if !hasRequiredResources(req) {
-		return rsp, nil
+	var err error
+	switch req.GetObserved().GetComposite().GetResource().GetFields()["kind"].GetStringValue() {
+	case kindInferenceCluster:
+		err = composeCluster(req, rsp)
+	case kindModelReplica:
+		err = composeReplica(req, rsp)
+	default:
+		err = schedule(req, rsp)
 	}
-	v, err := newView(req)
 	if err != nil {
-		fail(rsp, err)
-		return rsp, nil
-	}
-	if err := compose(rsp, v, placement.Place(v.clusters, v.others, v.own)); err != nil {
 		fail(rsp, err)
 	}
 	return rsp, nil
 }
 
-// newResponse returns a response with the request's desired state and this step's requirements.
-func newResponse(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
-	desired := &fnv1.State{}
-	if req.GetDesired() != nil {
-		desired = proto.CloneOf(req.GetDesired())
+// schedule places the replicas of a ModelDeployment.
+func schedule(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
+	rsp.Requirements = &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{
+		requiredClusters: {
+			ApiVersion: apiVersion,
+			Kind:       kindInferenceCluster,
+			Match: &fnv1.ResourceSelector_MatchLabels{
+				MatchLabels: &fnv1.MatchLabels{Labels: map[string]string{labelReady: "true"}},
+			},
+		},
+		requiredReplicas: {ApiVersion: apiVersion, Kind: kindModelReplica},
+	}}
+	if !hasRequiredResources(req) {
+		return nil
 	}
+	v, err := newView(req)
+	if err != nil {
+		return err
+	}
+	return compose(rsp, v, placement.Place(v.clusters, v.others, v.own))
+}
+
+// composeCluster publishes a cluster's capacity. A real platform would compose node pools, and
+// report the GPUs that it observes in them.
+func composeCluster(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
+	cluster, err := read[inferenceCluster](req.GetObserved().GetComposite())
+	if err != nil {
+		return fmt.Errorf("read the InferenceCluster: %w", err)
+	}
+	return setStatus(rsp.Desired, map[string]any{"gpus": cluster.Spec.GPUs})
+}
+
+// composeReplica composes a ModelServer, which is ready once it has started on the replica's cluster.
+func composeReplica(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
+	replica, err := read[modelReplica](req.GetObserved().GetComposite())
+	if err != nil {
+		return fmt.Errorf("read the ModelReplica: %w", err)
+	}
+	cluster := replica.Spec.ClusterName
+	status, _ := req.GetObserved().GetResources()[composedServer].GetResource().AsMap()["status"].(map[string]any)
+	started := cluster != "" && status["clusterName"] == cluster
+	server, err := newResource(kindModelServer, replica.Metadata.Name, map[string]any{"clusterName": cluster}, started)
+	if err != nil {
+		return err
+	}
+	rsp.Desired.Resources[composedServer] = server
+	return nil
+}
+
+// newResponse returns a response with the request's desired state.
+func newResponse(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+	desired := &fnv1.State{Resources: map[string]*fnv1.Resource{}}
+	proto.Merge(desired, req.GetDesired())
 	return &fnv1.RunFunctionResponse{
 		Meta:    &fnv1.ResponseMeta{Tag: req.GetMeta().GetTag(), Ttl: durationpb.New(ttl)},
 		Desired: desired,
 		Context: req.GetContext(),
-		Requirements: &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{
-			requiredClusters: {
-				ApiVersion: apiVersion,
-				Kind:       kindInferenceCluster,
-				Match: &fnv1.ResourceSelector_MatchLabels{
-					MatchLabels: &fnv1.MatchLabels{Labels: map[string]string{labelReady: "true"}},
-				},
-			},
-			requiredReplicas: {ApiVersion: apiVersion, Kind: kindModelReplica},
-		}},
 	}
 }
 

@@ -47,7 +47,7 @@ func cluster(name string, gpus int) map[string]any {
 	return map[string]any{
 		"apiVersion": apiVersion, "kind": kindInferenceCluster,
 		"metadata": map[string]any{"name": name, "labels": map[string]any{labelReady: "true"}},
-		"spec":     map[string]any{"gpus": gpus},
+		"status":   map[string]any{"gpus": gpus},
 	}
 }
 
@@ -58,10 +58,8 @@ func replica(namespace, name, clusterName string) map[string]any {
 	}
 	return map[string]any{
 		"apiVersion": apiVersion, "kind": kindModelReplica,
-		"metadata": map[string]any{
-			"namespace": namespace, "name": name, "creationTimestamp": "2030-01-01T08:00:00Z",
-		},
-		"spec": spec,
+		"metadata": map[string]any{"namespace": namespace, "name": name, "generation": 2},
+		"spec":     spec,
 	}
 }
 
@@ -94,19 +92,17 @@ func run(t *testing.T, req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 // summary is the part of a response that tests compare.
 type summary struct {
 	Replicas  map[string]string
-	Ready     map[string]bool
 	Status    map[string]any
 	Condition string
 }
 
 func summarize(rsp *fnv1.RunFunctionResponse) summary {
-	s := summary{Replicas: map[string]string{}, Ready: map[string]bool{}}
+	s := summary{Replicas: map[string]string{}}
 	for name, r := range rsp.GetDesired().GetResources() {
 		object := r.GetResource().AsMap()
 		metadata, _ := object["metadata"].(map[string]any)
 		spec, _ := object["spec"].(map[string]any)
 		s.Replicas[name] = fmt.Sprintf("%v: %v GPUs on %v", metadata["name"], spec["gpus"], spec["clusterName"])
-		s.Ready[name] = r.GetReady() == fnv1.Ready_READY_TRUE
 	}
 	s.Status, _ = rsp.GetDesired().GetComposite().GetResource().AsMap()["status"].(map[string]any)
 	for _, c := range rsp.GetConditions() {
@@ -130,19 +126,17 @@ func TestRunFunction(t *testing.T) {
 			clusters: []map[string]any{cluster("east", 8)},
 			want: summary{
 				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on east", "replica-1": "chat-1: 4 GPUs on east"},
-				Ready:     map[string]bool{"replica-0": true, "replica-1": true},
 				Status:    map[string]any{"scheduled": 2.0, "unschedulable": 0.0},
 				Condition: "Scheduled STATUS_CONDITION_TRUE AllReplicasScheduled ",
 			},
 		},
 		"OneUnschedulable": {
-			reason:   "a replica that has no room is composed without a cluster, and nothing fails",
+			reason:   "a replica that has no room is not created, and nothing fails",
 			replicas: 2,
 			clusters: []map[string]any{cluster("east", 8)},
 			all:      []map[string]any{replica("research", "notebook", "east")},
 			want: summary{
-				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on east", "replica-1": "chat-1: 4 GPUs on <nil>"},
-				Ready:     map[string]bool{"replica-0": true, "replica-1": false},
+				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on east"},
 				Status:    map[string]any{"scheduled": 1.0, "unschedulable": 1.0},
 				Condition: "Scheduled STATUS_CONDITION_FALSE InsufficientCapacity 1 of 2 replicas: no ready cluster has 4 GPUs free",
 			},
@@ -151,8 +145,7 @@ func TestRunFunction(t *testing.T) {
 			reason:   "a requirement with no matches is still resolved",
 			replicas: 1,
 			want: summary{
-				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on <nil>"},
-				Ready:     map[string]bool{"replica-0": false},
+				Replicas:  map[string]string{},
 				Status:    map[string]any{"scheduled": 0.0, "unschedulable": 1.0},
 				Condition: "Scheduled STATUS_CONDITION_FALSE InsufficientCapacity 1 of 1 replicas: no ready cluster has 4 GPUs free",
 			},
@@ -171,7 +164,6 @@ func TestRunFunction(t *testing.T) {
 			},
 			want: summary{
 				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on east", "replica-1": "chat-1: 4 GPUs on east"},
-				Ready:     map[string]bool{"replica-0": true, "replica-1": true},
 				Status:    map[string]any{"scheduled": 2.0, "unschedulable": 0.0},
 				Condition: "Scheduled STATUS_CONDITION_TRUE AllReplicasScheduled ",
 			},
@@ -182,8 +174,7 @@ func TestRunFunction(t *testing.T) {
 			clusters: []map[string]any{cluster("east", 4)},
 			all:      []map[string]any{replica("team-b", "chat-0", "east")},
 			want: summary{
-				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on <nil>"},
-				Ready:     map[string]bool{"replica-0": false},
+				Replicas:  map[string]string{},
 				Status:    map[string]any{"scheduled": 0.0, "unschedulable": 1.0},
 				Condition: "Scheduled STATUS_CONDITION_FALSE InsufficientCapacity 1 of 1 replicas: no ready cluster has 4 GPUs free",
 			},
@@ -202,7 +193,6 @@ func TestRunFunction(t *testing.T) {
 			},
 			want: summary{
 				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on <nil>"},
-				Ready:     map[string]bool{"replica-0": false},
 				Status:    map[string]any{"scheduled": 0.0, "unschedulable": 1.0},
 				Condition: "Scheduled STATUS_CONDITION_FALSE InsufficientCapacity 1 of 1 replicas: no ready cluster has 4 GPUs free",
 			},
@@ -218,6 +208,55 @@ func TestRunFunction(t *testing.T) {
 			}
 			if diff := cmp.Diff(tc.want, summarize(run(t, req))); diff != "" {
 				t.Errorf("%s\nRunFunction(...): -want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
+func TestDeploymentWaitsForItsReplica(t *testing.T) {
+	cases := map[string]struct {
+		cluster, status string
+		generation      int
+		want            fnv1.Ready
+	}{
+		"Serving":     {"east", "True", 2, fnv1.Ready_READY_TRUE},
+		"Starting":    {"east", "False", 2, fnv1.Ready_READY_FALSE},
+		"AboutToMove": {"west", "True", 2, fnv1.Ready_READY_FALSE},
+		"JustMoved":   {"east", "True", 1, fnv1.Ready_READY_FALSE},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			observed := replica("team-a", "chat-0", tc.cluster)
+			ready := map[string]any{"type": "Ready", "status": tc.status, "observedGeneration": tc.generation}
+			observed["status"] = map[string]any{"conditions": []any{ready}}
+			req := request(t, deployment(1), resources(t, cluster("east", 4)), resources(t, observed))
+			req.Observed.Resources = map[string]*fnv1.Resource{"replica-0": resource(t, observed)}
+			if got := run(t, req).GetDesired().GetResources()["replica-0"].GetReady(); got != tc.want {
+				t.Errorf("got %s, want %s", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestReplicaWaitsForItsServer(t *testing.T) {
+	cases := map[string]struct {
+		cluster, startedOn string
+		want               fnv1.Ready
+	}{
+		"Started":     {"east", "east", fnv1.Ready_READY_TRUE},
+		"Starting":    {"east", "", fnv1.Ready_READY_FALSE},
+		"Moving":      {"east", "west", fnv1.Ready_READY_FALSE},
+		"Unscheduled": {"", "", fnv1.Ready_READY_FALSE},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			server := resource(t, map[string]any{"status": map[string]any{"clusterName": tc.startedOn}})
+			req := &fnv1.RunFunctionRequest{Observed: &fnv1.State{
+				Composite: resource(t, replica("team-a", "chat-0", tc.cluster)),
+				Resources: map[string]*fnv1.Resource{composedServer: server},
+			}}
+			if got := run(t, req).GetDesired().GetResources()[composedServer].GetReady(); got != tc.want {
+				t.Errorf("got %s, want %s", got, tc.want)
 			}
 		})
 	}

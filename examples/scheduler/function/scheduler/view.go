@@ -5,7 +5,6 @@ package scheduler
 
 import (
 	"fmt"
-	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -17,6 +16,8 @@ import (
 type view struct {
 	deployment modelDeployment
 	clusters   []placement.Cluster
+	// observed holds the deployment's existing replicas, by composition resource name.
+	observed map[string]modelReplica
 	// own lists the desired replicas in order, each with its current cluster, if any.
 	own []placement.Replica
 	// others are all replicas that are not in own.
@@ -42,9 +43,9 @@ func newView(req *fnv1.RunFunctionRequest) (view, error) {
 		return view{}, fmt.Errorf("read the deployment's replicas: %w", err)
 	}
 
-	v := view{deployment: deployment, own: wanted(deployment, observed)}
+	v := view{deployment: deployment, observed: observed, own: wanted(deployment, observed)}
 	for _, c := range clusters {
-		v.clusters = append(v.clusters, placement.Cluster{Name: c.Metadata.Name, GPUs: c.Spec.GPUs})
+		v.clusters = append(v.clusters, placement.Cluster{Name: c.Metadata.Name, GPUs: c.Status.GPUs})
 	}
 	v.others = withoutOwn(replicas, v.own)
 	return v, nil
@@ -73,10 +74,9 @@ func wanted(d modelDeployment, observed map[string]modelReplica) []placement.Rep
 			Name:      replicaName(d, i),
 			GPUs:      d.Spec.GPUsPerReplica,
 			Cluster:   exists.Spec.ClusterName,
-			Created:   exists.Metadata.CreationTimestamp.Time,
 		}
 		if exists.Spec.GPUs < own[i].GPUs {
-			own[i].Created = time.Time{} // a replica that grows must not displace newer ones
+			own[i].Cluster = "" // a replica that grows may no longer fit
 		}
 	}
 	return own
@@ -100,7 +100,6 @@ func withoutOwn(all []modelReplica, own []placement.Replica) []placement.Replica
 			Name:      r.Metadata.Name,
 			GPUs:      r.Spec.GPUs,
 			Cluster:   r.Spec.ClusterName,
-			Created:   r.Metadata.CreationTimestamp.Time,
 		})
 	}
 	return others

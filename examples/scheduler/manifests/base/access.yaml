@@ -1,5 +1,5 @@
-# Grants the operator access to the resources that ModelDeployments compose and require. The label
-# aggregates the rules into crosswatch-composed. Access to the XRs is granted automatically.
+# Grants the operator access to the resources that ModelReplicas compose. The label aggregates the
+# rules into crosswatch-composed. Access to the XRs is granted automatically.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -8,8 +8,5 @@ metadata:
     crosswatch.io/aggregate-to-crosswatch: "true"
 rules:
 - apiGroups: [inference.example.org]
-  resources: [inferenceclusters]
-  verbs: [get, list, watch]
-- apiGroups: [inference.example.org]
-  resources: [modelreplicas]
+  resources: [modelservers]
   verbs: [get, list, watch, create, patch, delete]

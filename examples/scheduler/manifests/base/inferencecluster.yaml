@@ -1,31 +1,27 @@
 # A cluster that runs models. The scheduler requires all clusters that an administrator has labeled
 # ready: "true".
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
+apiVersion: apiextensions.crossplane.io/v2
+kind: CompositeResourceDefinition
 metadata:
   name: inferenceclusters.inference.example.org
 spec:
   group: inference.example.org
   names:
     kind: InferenceCluster
-    listKind: InferenceClusterList
     plural: inferenceclusters
     singular: inferencecluster
   scope: Cluster
   versions:
   - name: v1alpha1
     served: true
-    storage: true
+    referenceable: true
     additionalPrinterColumns:
     - name: GPUs
       type: integer
-      jsonPath: .spec.gpus
-    - name: Ready
+      jsonPath: .status.gpus
+    - name: Schedulable
       type: string
       jsonPath: .metadata.labels.ready
-    - name: Age
-      type: date
-      jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
         description: >-
@@ -39,7 +35,14 @@ spec:
             required: [gpus]
             properties:
               gpus:
-                description: The total GPU capacity of the cluster.
+                description: How many GPUs to provision.
                 type: integer
                 format: int64
                 minimum: 0
+          status:
+            type: object
+            properties:
+              gpus:
+                description: How many GPUs are provisioned, including those in use.
+                type: integer
+                format: int64

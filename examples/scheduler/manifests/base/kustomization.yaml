@@ -4,7 +4,10 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - inferencecluster.yaml
+- inferencecluster-composition.yaml
 - modelreplica.yaml
+- modelreplica-composition.yaml
+- modelserver.yaml
 - access.yaml
 - function.yaml
 - modeldeployment.yaml

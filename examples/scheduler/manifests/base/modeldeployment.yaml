@@ -2,9 +2,6 @@ apiVersion: apiextensions.crossplane.io/v2
 kind: CompositeResourceDefinition
 metadata:
   name: modeldeployments.inference.example.org
-  annotations:
-    # Each deployment must see the replicas placed before it, or two could take the same GPUs.
-    crosswatch.io/reconcile-mode: Serial
 spec:
   group: inference.example.org
   names:

@@ -1,21 +1,20 @@
 # One replica of a model, usually composed by a ModelDeployment. Manually created replicas also
 # count against a cluster's capacity.
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
+apiVersion: apiextensions.crossplane.io/v2
+kind: CompositeResourceDefinition
 metadata:
   name: modelreplicas.inference.example.org
 spec:
   group: inference.example.org
   names:
     kind: ModelReplica
-    listKind: ModelReplicaList
     plural: modelreplicas
     singular: modelreplica
   scope: Namespaced
   versions:
   - name: v1alpha1
     served: true
-    storage: true
+    referenceable: true
     additionalPrinterColumns:
     - name: GPUs
       type: integer
@@ -23,9 +22,6 @@ spec:
     - name: Cluster
       type: string
       jsonPath: .spec.clusterName
-    - name: Age
-      type: date
-      jsonPath: .metadata.creationTimestamp
     schema:
       openAPIV3Schema:
         description: One copy of a model, placed on a cluster or waiting for one.

@@ -1,0 +1,15 @@
+apiVersion: apiextensions.crossplane.io/v1
+kind: Composition
+metadata:
+  name: inferenceclusters
+  annotations:
+    crosswatch.io/response-ttl: 24h
+spec:
+  compositeTypeRef:
+    apiVersion: inference.example.org/v1alpha1
+    kind: InferenceCluster
+  mode: Pipeline
+  pipeline:
+  - step: compose
+    functionRef:
+      name: scheduler
