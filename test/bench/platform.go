@@ -78,7 +78,7 @@ func parsePlatformOptions(args []string) (o platformOptions, err error) {
 	flags.IntVar(&o.width, "width", 1000, "Number of resources of the wide XR.")
 	flags.IntVar(&o.crds, "crd-count", 442, "Number of CRDs of the large provider.")
 	flags.DurationVar(&o.limit, "limit", 2*time.Minute, "Time limit of each phase of the chain, wide and scheduler workloads.")
-	flags.StringVar(&o.variant, "variant", "", "Variant of the scheduler workload: reactTo, minInterval, example or serial.")
+	flags.StringVar(&o.variant, "variant", "", "Variant of the scheduler workload: reactTo, minInterval or example.")
 	flags.StringVar(&o.unthrottled, "unthrottled", "", "Package of a provider-nop without a client rate limit, for that cluster.")
 	crdDir := flags.String("crds", "", "Directory of YAML files with one CRD each. If empty, the CRDs are generated.")
 	if err := flags.Parse(args); err != nil {
@@ -155,7 +155,7 @@ type platformRun struct {
 
 	env      *environment // has only a client and an audit log
 	config   *rest.Config
-	admin    client.Client
+	admin    client.WithWatch
 	kube     kubernetes.Interface
 	observer *statusObserver
 	result   *comparison.Result
@@ -171,7 +171,7 @@ type platformRun struct {
 
 func newPlatformRun(o platformOptions, cfg *rest.Config) (*platformRun, error) {
 	objects, objectsErr := dynamic.NewForConfig(cfg)
-	admin, adminErr := client.New(cfg, client.Options{})
+	admin, adminErr := client.NewWithWatch(cfg, client.Options{})
 	kube, kubeErr := kubernetes.NewForConfig(cfg)
 	machine, machineErr := describeMachine()
 	if err := errors.Join(objectsErr, adminErr, kubeErr, machineErr); err != nil {

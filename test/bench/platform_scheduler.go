@@ -8,12 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/examples/scheduler/agent"
 	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
 )
 
@@ -21,31 +23,36 @@ const (
 	// exampleFunction names the Function of examples/scheduler.
 	exampleFunction = "scheduler"
 	clusterName     = "first"
+	smallCluster    = "small"
+	fleetPrefix     = "xr-"
+	contenderPrefix = "contender-"
 	idleSamples     = 3
 	minInterval     = 5 * time.Second
+	// serverStartupTime is short, so that the engine accounts for most of the time until Ready.
+	serverStartupTime = 50 * time.Millisecond
 	// schedulerQuietPeriod is shorter than quietPeriod, because no provider causes later changes.
 	schedulerQuietPeriod = time.Second
 )
 
 var (
-	inference        = schema.GroupVersion{Group: "inference.example.org", Version: "v1alpha1"}
-	modelDeployments = &subject{name: platformName, kind: "ModelDeployment", resource: inference.WithResource("modeldeployments")}
+	inference         = schema.GroupVersion{Group: "inference.example.org", Version: "v1alpha1"}
+	modelDeployments  = &subject{name: platformName, kind: "ModelDeployment", resource: inference.WithResource("modeldeployments")}
+	modelReplicas     = &subject{name: platformName, kind: "ModelReplica", resource: inference.WithResource("modelreplicas")}
+	inferenceClusters = &subject{kind: "InferenceCluster", resource: inference.WithResource("inferenceclusters")}
 )
 
 // A schedulerVariant modifies the scheduler workload. Crossplane can run only the zero value.
 type schedulerVariant struct {
-	example bool // whether the example's function replaces the template
-	serial  bool
+	example bool          // whether the example's function replaces the template
 	policy  string        // one field of a WatchPolicy's spec, in YAML
 	delay   time.Duration // how long that policy can delay a reconcile
 }
 
 var schedulerVariants = map[string]schedulerVariant{
 	"":            {},
-	"reactTo":     {policy: "reactTo: [.spec]"},
+	"reactTo":     {policy: "reactTo: [.spec, .status.gpus]"},
 	"minInterval": {policy: "minInterval: " + minInterval.String(), delay: minInterval},
 	"example":     {example: true},
-	"serial":      {example: true, serial: true},
 }
 
 // schedulerRun measures XRs that each require all clusters and all replicas.
@@ -61,19 +68,24 @@ func (r *platformRun) measureScheduler(ctx context.Context) error {
 	s := &schedulerRun{platformRun: r, schedulerVariant: schedulerVariants[r.variant], function: r.functions[1]}
 	if s.example {
 		s.function = r.exampleFunction
-		r.functions = []scraper{s.function} // No later workload calls the others.
+		r.functions = []scraper{r.functions[1], s.function} // No later workload calls the others.
 	}
 	if err := s.install(ctx); err != nil {
 		return err
 	}
+	stopAgent := agent.Start(ctx, r.admin, serverStartupTime)
+	defer stopAgent()
 	if err := s.createFleet(ctx); err != nil {
 		return err
 	}
 	for _, p := range []platformPhase{
-		{name: "first_cluster", result: &r.result.FirstCluster, action: s.addCluster},
+		{name: "first_cluster", result: &r.result.FirstCluster, action: s.placeFleet},
 		{name: "place_idle", result: &comparison.Phase{}, action: s.placeOnIdleFleet},
 		{name: "arrivals", result: &r.result.Arrivals, action: s.placeInTurn},
+		{name: "fan_out", result: &r.result.FanOut, action: s.timeFanOut, mayBeSilent: true},
 		{name: "heartbeats", result: &r.result.Heartbeats, action: s.sendHeartbeats, mayBeSilent: true},
+		{name: "contenders", result: &comparison.Phase{}, action: s.createContenders},
+		{name: "contention", result: &r.result.Contention, action: s.placeContenders},
 	} {
 		p.limit = r.limit
 		p.settle = s.settle
@@ -81,7 +93,10 @@ func (r *platformRun) measureScheduler(ctx context.Context) error {
 			return err
 		}
 	}
-	return r.pauseAll(ctx, modelDeployments)
+	if err := s.countOverbooked(ctx); err != nil {
+		return err
+	}
+	return errors.Join(r.pauseAll(ctx, modelDeployments), r.pauseAll(ctx, modelReplicas), r.pauseAll(ctx, inferenceClusters))
 }
 
 func (s *schedulerRun) install(ctx context.Context) error {
@@ -92,17 +107,13 @@ func (s *schedulerRun) install(ctx context.Context) error {
 	}
 	files := []string{
 		"test/bench/testdata/scheduler-access.yaml", example + "inferencecluster.yaml", example + "modelreplica.yaml",
-		example + "modeldeployment.yaml", composition,
+		example + "modelserver.yaml", example + "modeldeployment.yaml", "test/bench/testdata/scheduler-pool.yaml", composition,
 	}
 	if s.policy != "" {
 		files = append(files, "test/bench/testdata/scheduler-policy.yaml")
 	}
-	replacements := []string{"SETTING: null", s.policy}
-	if !s.serial {
-		replacements = append(replacements, v1.ReconcileModeSerial, v1.ReconcileModeParallel)
-	}
 	for _, file := range files {
-		if err := s.createFile(ctx, file, replacements...); err != nil {
+		if err := s.createFile(ctx, file, "SETTING: null", s.policy); err != nil {
 			return err
 		}
 	}
@@ -114,14 +125,25 @@ func (s *schedulerRun) createFleet(ctx context.Context) (err error) {
 	if s.placements, err = s.env.observe(ctx, modelDeployments); err != nil {
 		return err
 	}
-	s.placements.expectFunc("no placement", func(xr *unstructured.Unstructured) bool { return hasScheduled(xr, 0) })
-	if _, err := s.placements.timeUntil(ctx, s.xrs, func() error {
-		return s.env.each(s.xrs, func(name string, _ int) error { return s.createXR(ctx, name) })
-	}); err != nil {
+	if _, err := s.createWaiting(ctx, fleetPrefix, s.xrs); err != nil {
 		return err
 	}
 	_, err = s.settle(ctx)
 	return err
+}
+
+// createWaiting creates XRs, and returns the time until each has found no room.
+func (s *schedulerRun) createWaiting(ctx context.Context, prefix string, count int) (time.Duration, error) {
+	s.placements.expectFunc("no placement", func(xr *unstructured.Unstructured) bool {
+		return strings.HasPrefix(xr.GetName(), prefix) && hasScheduled(xr, 0)
+	})
+	return s.placements.timeUntil(ctx, count, func() error {
+		return s.env.each(count, func(_ string, i int) error { return s.createXR(ctx, prefix+strconv.Itoa(i)) })
+	})
+}
+
+func isServing(xr *unstructured.Unstructured) bool {
+	return hasScheduled(xr, 1) && isTrue(xr, "Ready")
 }
 
 func hasScheduled(xr *unstructured.Unstructured, want int64) bool {
@@ -137,18 +159,24 @@ func (s *schedulerRun) settle(ctx context.Context) (bool, error) {
 	return waitFunctionQuiet(ctx, s.function, schedulerQuietPeriod+s.delay, s.limit)
 }
 
-func (s *schedulerRun) addCluster(ctx context.Context) (time.Duration, error) {
-	cluster := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"gpus": int64(s.xrs + idleSamples + comparison.Arrivals)}}}
-	cluster.SetGroupVersionKind(inference.WithKind("InferenceCluster"))
-	cluster.SetName(clusterName)
+func (s *schedulerRun) addCluster(ctx context.Context, name string, gpus int) error {
+	cluster := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"gpus": int64(gpus)}}}
+	cluster.SetGroupVersionKind(inference.WithKind(inferenceClusters.kind))
+	cluster.SetName(name)
 	cluster.SetLabels(map[string]string{"ready": "true"})
-	s.placements.expectFunc("a placement", func(xr *unstructured.Unstructured) bool { return hasScheduled(xr, 1) })
-	return s.placements.timeUntil(ctx, s.xrs, func() error { return s.createObjects(ctx, cluster) })
+	return s.createObjects(ctx, cluster)
 }
 
-// placeOne creates an XR, and appends the time until it is placed to the samples.
+func (s *schedulerRun) placeFleet(ctx context.Context) (time.Duration, error) {
+	s.placements.expectFunc("a Ready replica", isServing)
+	return s.placements.timeUntil(ctx, s.xrs, func() error {
+		return s.addCluster(ctx, clusterName, s.xrs+idleSamples+comparison.Arrivals)
+	})
+}
+
+// placeOne creates an XR, and appends the time until it is Ready to the samples.
 func (s *schedulerRun) placeOne(ctx context.Context, name string, samples *[]float64) error {
-	s.placements.expectFunc("a placement", func(xr *unstructured.Unstructured) bool { return xr.GetName() == name && hasScheduled(xr, 1) })
+	s.placements.expectFunc("a Ready replica", func(xr *unstructured.Unstructured) bool { return xr.GetName() == name && isServing(xr) })
 	took, err := s.placements.timeUntil(ctx, 1, func() error { return s.createXR(ctx, name) })
 	if err == nil {
 		*samples = append(*samples, milliseconds(took))
@@ -171,7 +199,7 @@ func (s *schedulerRun) placeOnIdleFleet(ctx context.Context) (time.Duration, err
 	return time.Since(started), nil
 }
 
-// placeInTurn creates each XR when the previous one is placed, and so during its fan-out.
+// placeInTurn creates each XR when the previous one is Ready, and so during its fan-out.
 func (s *schedulerRun) placeInTurn(ctx context.Context) (time.Duration, error) {
 	started := time.Now()
 	for i := range comparison.Arrivals {
@@ -182,15 +210,88 @@ func (s *schedulerRun) placeInTurn(ctx context.Context) (time.Duration, error) {
 	return time.Since(started), nil
 }
 
-// sendHeartbeats changes a field of the cluster that no function reads, once a second.
+// sendHeartbeat changes a field of the cluster that no function reads.
+func (s *schedulerRun) sendHeartbeat(ctx context.Context) error {
+	patch := fmt.Sprintf(`{"metadata":{"annotations":{"example.org/heartbeat":%q}}}`, time.Now().Format(time.RFC3339Nano))
+	return s.patch(ctx, inferenceClusters.resource, clusterName, patch)
+}
+
+// timeFanOut returns the time from one heartbeat until the last pipeline run that follows it.
+func (s *schedulerRun) timeFanOut(ctx context.Context) (time.Duration, error) {
+	lastStep := s.functions[len(s.functions)-1]
+	previous, err := lastStep(ctx)
+	if err != nil {
+		return 0, err
+	}
+	started := time.Now()
+	if err := s.sendHeartbeat(ctx); err != nil {
+		return 0, err
+	}
+	lastRun := started
+	for time.Since(lastRun) < quietPeriod+s.delay {
+		if err := sleep(ctx, 100*time.Millisecond); err != nil {
+			return 0, err
+		}
+		current, err := lastStep(ctx)
+		if err != nil {
+			return 0, err
+		}
+		if current.sum(callsMetric, "") != previous.sum(callsMetric, "") {
+			lastRun = time.Now()
+		}
+		previous = current
+	}
+	return lastRun.Sub(started), nil
+}
+
 func (s *schedulerRun) sendHeartbeats(ctx context.Context) (time.Duration, error) {
 	started := time.Now()
-	for i := range comparison.Heartbeats {
-		patch := fmt.Sprintf(`{"metadata":{"annotations":{"example.org/heartbeat":"%d"}}}`, i)
-		err := s.patch(ctx, inference.WithResource("inferenceclusters"), clusterName, patch)
-		if err := errors.Join(err, sleep(ctx, time.Second)); err != nil {
+	for range comparison.Heartbeats {
+		if err := errors.Join(s.sendHeartbeat(ctx), sleep(ctx, time.Second)); err != nil {
 			return 0, err
 		}
 	}
 	return time.Since(started), nil
+}
+
+// createContenders creates XRs that find no room. The template does not count the samples on an
+// idle fleet, so their places must be removed first. That moves no replica.
+func (s *schedulerRun) createContenders(ctx context.Context) (time.Duration, error) {
+	if err := s.patch(ctx, inferenceClusters.resource, clusterName, `{"spec":{"gpus":0}}`); err != nil {
+		return 0, err
+	}
+	if err := eventually(ctx, "the cluster to report no capacity", func() (bool, error) {
+		cluster, err := s.env.objects(inferenceClusters).Get(ctx, clusterName, metav1.GetOptions{})
+		if err != nil {
+			return false, err
+		}
+		gpus, _, err := unstructured.NestedInt64(cluster.Object, "status", "gpus")
+		return gpus == 0, err
+	}); err != nil {
+		return 0, err
+	}
+	return s.createWaiting(ctx, contenderPrefix, comparison.Contenders)
+}
+
+func (s *schedulerRun) placeContenders(ctx context.Context) (time.Duration, error) {
+	s.placements.expectFunc("a Ready replica", func(xr *unstructured.Unstructured) bool {
+		return strings.HasPrefix(xr.GetName(), contenderPrefix) && isServing(xr)
+	})
+	return s.placements.timeUntil(ctx, comparison.Places, func() error { return s.addCluster(ctx, smallCluster, comparison.Places) })
+}
+
+// countOverbooked needs only the final state, because neither function evicts a replica.
+func (s *schedulerRun) countOverbooked(ctx context.Context) error {
+	replicas, err := s.env.objects(modelReplicas).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return err
+	}
+	placed := 0
+	for _, replica := range replicas.Items {
+		if cluster, _, _ := unstructured.NestedString(replica.Object, "spec", "clusterName"); cluster == smallCluster {
+			placed++
+		}
+	}
+	s.result.Overbooked = max(placed-comparison.Places, 0)
+	return nil
 }

@@ -16,6 +16,7 @@ var chartRows = [][]string{
 	{"rest_requests", "rest_memory", "change_time"},
 	{"create_one", "chain_time", "wide_time"},
 	{"first_cluster_time", "first_cluster_operator_cpu", "arrivals_time"},
+	{"contention_time", "contention_overbooked", "fan_out_time"},
 	{"install_time", "upgrade_time", "upgrade_gap"},
 }
 

@@ -33,6 +33,12 @@ const (
 	Heartbeats = 10
 )
 
+// At the end of the scheduler workload, Contenders XRs wait for a cluster with room for Places.
+const (
+	Contenders = 20
+	Places     = 4
+)
+
 // Workloads lists the workloads in the order in which they run.
 var Workloads = []string{XRs, Chain, Wide, Scheduler, Provider}
 
@@ -73,8 +79,12 @@ type Result struct {
 
 	FirstCluster Phase `json:"firstCluster,omitzero"`
 	Arrivals     Phase `json:"arrivals,omitzero"`
+	FanOut       Phase `json:"fanOut,omitzero"`
 	Heartbeats   Phase `json:"heartbeats,omitzero"`
-	// PlaceIdle and PlaceInTurn are the times to place single XRs: on an idle fleet, and in Arrivals.
+	Contention   Phase `json:"contention,omitzero"`
+	// Overbooked is the number of replicas that Contention placed beyond the capacity.
+	Overbooked int `json:"overbookedPlaces,omitempty"`
+	// PlaceIdle and PlaceInTurn are the times until new XRs are Ready: on an idle fleet, and in Arrivals.
 	PlaceIdle   []float64 `json:"placeIdleMilliseconds,omitempty"`
 	PlaceInTurn []float64 `json:"placeInTurnMilliseconds,omitempty"`
 

@@ -93,19 +93,23 @@ func (r *Result) addScheduler(l *figureList) {
 		l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
 		l.add("function_cpu", "Function CPU", "s", p.FunctionCPU)
 	}
-	phase("first_cluster_", fmt.Sprintf("Schedule %d XRs on a new cluster", r.Parameters.XRs), "Time until all are placed", &r.FirstCluster)
+	phase("first_cluster_", fmt.Sprintf("Schedule %d XRs on a new cluster", r.Parameters.XRs), "Time until all are Ready", &r.FirstCluster)
 	l.add("peak_memory", "Peak operator memory", "MiB", r.FirstCluster.PeakMiB)
 	l.start("", "Schedule one more XR")
 	idle := median(r.PlaceIdle)
-	l.add("place_idle", "Time on an idle fleet", "ms", idle)
-	phase("arrivals_", fmt.Sprintf("Schedule %d XRs, one after another", Arrivals), "Time until all are placed", &r.Arrivals)
+	l.add("place_idle", "Time until Ready on an idle fleet", "ms", idle)
+	phase("arrivals_", fmt.Sprintf("Schedule %d XRs, one after another", Arrivals), "Time until all are Ready", &r.Arrivals)
 	// The first XR arrives on an idle fleet, so the mean covers the others.
 	var slowdown float64
 	if idle > 0 && len(r.PlaceInTurn) > 0 {
 		slowdown = (1000*r.Arrivals.Seconds - r.PlaceInTurn[0]) / (Arrivals - 1) / idle
 	}
+	l.add("each", "Time for each, during a fan-out", "ms", slowdown*idle)
 	l.add("slowdown", "Time for each, relative to an idle fleet", "x", slowdown)
+	phase("fan_out_", "One heartbeat of that cluster", "Time until the last pipeline run", &r.FanOut)
 	phase("heartbeats_", fmt.Sprintf("%d heartbeats of that cluster", Heartbeats), "", &r.Heartbeats)
+	phase("contention_", fmt.Sprintf("%d XRs wait for %d places", Contenders, Places), fmt.Sprintf("Time until %d are Ready", Places), &r.Contention)
+	l.add("overbooked", "Overbooked places", "", float64(r.Overbooked))
 }
 
 func (l *figureList) addLargeXR(prefix, scenario string, p *Phase) {

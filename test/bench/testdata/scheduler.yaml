@@ -1,5 +1,5 @@
 # The scheduler workload, on the kinds of examples/scheduler. Each XR places one replica on the
-# cluster with the fewest replicas, and then keeps it there.
+# cluster with the fewest replicas that has room, and then keeps it there.
 apiVersion: apiextensions.crossplane.io/v1
 kind: Composition
 metadata:
@@ -37,7 +37,9 @@ spec:
             {{- range index $.requiredResources.replicas "items" }}
               {{- if eq .resource.spec.clusterName $candidate }}{{ $count = add1 $count }}{{ end }}
             {{- end }}
-            {{- if or (not $cluster) (lt $count $fewest) }}{{ $cluster = $candidate }}{{ $fewest = $count }}{{ end }}
+            {{- $gpus := 0 }}
+            {{- with index .resource "status" }}{{ with index . "gpus" }}{{ $gpus = int . }}{{ end }}{{ end }}
+            {{- if and (lt $count $gpus) (or (not $cluster) (lt $count $fewest)) }}{{ $cluster = $candidate }}{{ $fewest = $count }}{{ end }}
           {{- end }}
           {{- with index .observed "resources" }}{{ $cluster = .replica.resource.spec.clusterName }}{{ end }}
           {{- if $cluster }}
@@ -50,13 +52,14 @@ spec:
               counted: "{{ ne (printf "%.4s" $name) "idle" }}"
             annotations:
               gotemplating.fn.crossplane.io/composition-resource-name: replica
-              gotemplating.fn.crossplane.io/ready: "True"
           spec: {gpus: 1, clusterName: {{ $cluster }}}
           ---
           {{- end }}
           apiVersion: inference.example.org/v1alpha1
           kind: ModelDeployment
           status:
-            scheduled: {{ if $cluster }}1{{ else }}0{{ end }}
+            # An XR without resources is Ready. By the time that it observes its replica, its Ready
+            # condition describes that replica.
+            scheduled: {{ if index .observed "resources" }}1{{ else }}0{{ end }}
   - step: ready
     functionRef: {name: function-auto-ready}

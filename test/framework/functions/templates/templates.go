@@ -30,6 +30,7 @@ const annotationReady = "gotemplating.fn.crossplane.io/ready"
 var helpers = template.FuncMap{
 	"randAlphaNum": rand.String,
 	"add1":         func(n int) int { return n + 1 },
+	"int":          func(n float64) int { return int(n) },
 	"quote":        strconv.Quote,
 	"b64enc":       func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) },
 }
