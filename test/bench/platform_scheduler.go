@@ -50,7 +50,7 @@ type schedulerVariant struct {
 
 var schedulerVariants = map[string]schedulerVariant{
 	"":            {},
-	"reactTo":     {policy: "reactTo: [.spec, .status.gpus]"},
+	"reactTo":     {policy: "reactTo: [.status.gpus, .spec.clusterName, .spec.gpus]"},
 	"minInterval": {policy: "minInterval: " + minInterval.String(), delay: minInterval},
 	"example":     {example: true},
 }
