@@ -214,6 +214,9 @@ func mergeCauses(xr types.NamespacedName, earlier, later *Cause) *Cause {
 	if earlier == nil {
 		return later
 	}
+	if later.at.Before(earlier.at) { // An aborted reconcile returns its cause.
+		return mergeCauses(xr, later, earlier)
+	}
 	// The creation can be the later event, because other handlers can find a new XR in the store.
 	createsXR := later.Created && later.exempt
 	mayBeEcho := func(c *Cause) bool { return c.isOwnedBy(xr) && !c.exempt }

@@ -22,3 +22,12 @@ func TestCreationOfTheXRIsTheCauseInEitherOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestAbortedReconcileKeepsItsCauseAndTime(t *testing.T) {
+	t.Parallel()
+	aborted := &Cause{at: time.Now()}
+	meanwhile := &Cause{at: aborted.at.Add(time.Second)}
+	if got := mergeCauses(types.NamespacedName{Name: "shop"}, meanwhile, aborted); got != aborted {
+		t.Errorf("got %+v, want the cause of the aborted reconcile", got)
+	}
+}

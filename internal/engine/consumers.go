@@ -86,5 +86,5 @@ func (c *Controller) Consumers(key types.NamespacedName) []Node {
 // IsIdle reports whether the entry has the result of the XR's last reconcile, and no event awaits another.
 func (c *Controller) IsIdle(xr *store.Entry) bool {
 	queued, running := c.unfinishedCauses(xr.Key())
-	return queued == nil && running == nil && !c.queue.IsAllocating(xr.Key()) && c.HasReconciled(xr)
+	return queued == nil && running == nil && !c.hasYielded(xr.Key()) && c.HasReconciled(xr)
 }

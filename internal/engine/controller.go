@@ -125,6 +125,8 @@ type objectState struct {
 	skipsBursts bool
 	// finished is true once a reconcile has ended without being aborted.
 	finished bool
+	// yielded is true from a reconcile that yields until one ends without being aborted.
+	yielded bool
 	// lastTriggeredByKind is when an event of each kind last started a reconcile. It has only the
 	// kinds whose WatchPolicy sets a minimum interval, and may be nil.
 	lastTriggeredByKind map[schema.GroupVersionKind]time.Time

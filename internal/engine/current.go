@@ -77,7 +77,7 @@ func (r *Reconcile) flushParents(before time.Time) (waiting bool) {
 		if precedes(queued) {
 			parent.controller.Enqueue(parent.key)
 		}
-		waiting = waiting || precedes(queued) || precedes(running) || parent.controller.queue.IsAllocating(parent.key)
+		waiting = waiting || precedes(queued) || precedes(running) || parent.controller.hasYielded(parent.key)
 	}
 	return waiting
 }

@@ -112,7 +112,16 @@ func (c *Controller) storeOutcome(key types.NamespacedName, o Outcome) {
 		state.related = o.Related
 		state.skipsBursts = o.SkipBursts
 		state.finished = state.finished || !o.Aborted
+		state.yielded = o.Aborted && (state.yielded || o.Yield != nil)
 	}
+}
+
+// hasYielded reports whether the XR has planned an allocation, and has yet to execute a plan.
+func (c *Controller) hasYielded(key types.NamespacedName) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	state, ok := c.states[key]
+	return ok && state.yielded
 }
 
 // causeToCharge returns the cause under which the circuit breaker counts the reconcile's writes, or

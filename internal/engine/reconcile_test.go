@@ -10,6 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -37,5 +39,22 @@ func TestRevertedWriteEnqueuesXR(t *testing.T) {
 	r.Wrote(written)
 	if !c.onXR(cached, cached) {
 		t.Error("the XR was not enqueued after its write was reverted")
+	}
+}
+
+func TestXRThatHasYieldedIsBusyUntilAReconcileFinishes(t *testing.T) {
+	obj := &unstructured.Unstructured{}
+	obj.SetName("xr")
+	entry, err := store.NewEntry(obj)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := newQueuedController(t)
+	c.states[entry.Key()] = &objectState{finished: true}
+	for _, outcome := range []Outcome{{Aborted: true, Yield: &queue.Turn{}}, {Aborted: true}, {}} {
+		(&Reconcile{controller: c, key: entry.Key()}).Finish(outcome)
+		if idle := c.IsIdle(entry); idle == outcome.Aborted {
+			t.Errorf("IsIdle is %t after %+v", idle, outcome)
+		}
 	}
 }

@@ -112,13 +112,4 @@ func (q *Queue) ExtendTurn(key types.NamespacedName) {
 	})
 }
 
-// IsAllocating reports whether the XR waits for a turn or has one. It then has writes to make.
-func (q *Queue) IsAllocating(key types.NamespacedName) bool {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	it, ok := q.items[key]
-	return ok && (it.awaitsTurn() || it.hasTurn())
-}
-
 func (it *item) awaitsTurn() bool { return it.next != nil && it.next.turn != nil }
-func (it *item) hasTurn() bool    { return it.running != nil && it.running.turn != nil }

@@ -289,7 +289,7 @@ func (q *Queue) Due(key types.NamespacedName) (due time.Time) {
 func (q *Queue) IsBulk(key types.NamespacedName) (bulk bool) {
 	q.withRunning(key, func(it *item) {
 		delaysUrgent := it.next != nil && it.next.priority != Bulk && it.next.imminent
-		bulk = it.running.priority == Bulk && !it.hasTurn() && !delaysUrgent
+		bulk = it.running.priority == Bulk && it.running.turn == nil && !delaysUrgent
 	})
 	return bulk
 }

@@ -253,8 +253,8 @@ func TestXRsGetTheTurnInTheFairOrder(t *testing.T) {
 		f.notify(bulk, "a/0")
 		f.notify(urgent, "promoted")
 		f.expect()
-		if !f.IsAllocating(keyOf("a/0")) || !f.IsAllocating(keyOf("holder")) || f.IsBulk(keyOf("holder")) {
-			f.t.Error("both XRs must count as allocating, and the holder's calls must not wait")
+		if f.IsBulk(keyOf("holder")) {
+			f.t.Error("the holder's calls wait for bulk work")
 		}
 
 		f.yield(bulk, Turn{Namespace: "other"}, "other/xr")
