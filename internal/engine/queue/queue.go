@@ -37,7 +37,6 @@ type Object struct {
 
 // A Queue is the work queue of one controller. It is safe for concurrent use.
 type Queue struct {
-	describe  func(types.NamespacedName) Object
 	backoff   workqueue.TypedRateLimiter[reconcile.Request]
 	firstTurn time.Time
 
@@ -50,6 +49,7 @@ type Queue struct {
 	gates    map[any]*gate // by Turn or largeGroup
 	workers  pool
 	metrics  metrics
+	describe func(types.NamespacedName) Object
 	shutDown bool
 }
 
@@ -262,6 +262,8 @@ func (q *Queue) ShutDown() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.shutDown = true
+	// Timers and Writers refer to the Queue for a while, and must not keep its controller in memory.
+	q.describe = func(types.NamespacedName) Object { return Object{} }
 	for _, it := range q.items {
 		q.withdrawLocked(it)
 		it.next = nil
