@@ -106,3 +106,33 @@ func TestRecordsHaveTheLastLossOfHealthAndTheEndOfAPause(t *testing.T) {
 	f.runErr = nil
 	step(false)
 }
+
+func TestChangeIsCompleteOnceResourcesHaveObservedIt(t *testing.T) {
+	f := newFixture(t)
+	disk := emptyXR()
+	disk.SetKind("Disk")
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+		resource := &fnv1.Resource{Resource: toStruct(disk.Object), Ready: fnv1.Ready_READY_TRUE}
+		return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{"disk": resource}}}
+	}
+	expectReady := func(when string, want bool) {
+		t.Helper()
+		f.mustReconcile(t)
+		if got := f.outcome(t).Ready; got != want {
+			t.Errorf("%s: Ready is %t", when, got)
+		}
+	}
+	observe := func(generation int64) {
+		f.EditStatus(apps.GroupVersion().WithResource("disks"), disk, "provider", func(o object) {
+			o["status"] = object{"observedGeneration": generation}
+		})
+	}
+	expectReady("at the creation", false)
+	observe(1)
+	expectReady("after the creation", true)
+	disk.Object["spec"] = object{"size": "large"}
+	expectReady("at the update", false)
+	expectReady("before the provider's reconcile", false)
+	observe(2)
+	expectReady("after the update", true)
+}

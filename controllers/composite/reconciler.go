@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -17,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
@@ -29,7 +31,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 )
 
 // Config holds the dependencies of a Reconciler. All fields are required.
@@ -207,13 +208,12 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 	outcome.SkipBursts = !deadline.IsZero()
 	// A new revision explains this reconcile's writes, so the circuit breaker does not count them.
 	outcome.Exempt = state.setRevision(t.Selection.Revision)
-	outcome.Ready = o.IsSynced() && len(t.Results.Wrote) == 0 && health.IsReady(request.Client.XR.Latest.Unstructured)
+	outcome.Ready = o.IsSynced() && len(t.Results.Wrote) == 0 && hasSettled(request.Client.XR.Latest)
 	outcome.WriteUnknown = turns.held != nil && hasUnknownWrite(&t.Results, o)
 	state.locksStatus = state.locksStatus || outcome.WriteUnknown
 	handle.Finish(outcome)
 
-	// A relist may skip the state that a turn has read, in which case no event reports its end.
-	cacheStale := turns.held != nil || t.Observed.CacheStale || t.Results.CacheStale
+	cacheStale := turns.cacheStale || t.Observed.CacheStale || t.Results.CacheStale
 	result, isRetry, err := retry(handle, &t.Results, o)
 	if !isRetry {
 		result = requeueAsBulk(soonest(
@@ -223,6 +223,14 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 	}
 	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
 	return result, err
+}
+
+// hasSettled reports whether the XR is ready. Just after an edit, its resources are still ready in
+// their former state, and only Healthy shows that they have not observed the change.
+func hasSettled(x xr.XR) bool {
+	status := commonv1.ConditionedStatus{Conditions: x.Conditions()}
+	return status.GetCondition(commonv1.TypeReady).Status == corev1.ConditionTrue &&
+		status.GetCondition(commonv1.TypeHealthy).Status != corev1.ConditionUnknown
 }
 
 // writesOf returns the objects that a reconcile has changed, for the circuit breaker.

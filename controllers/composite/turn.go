@@ -37,6 +37,9 @@ type turnTaker struct {
 	selectedKinds sets.Set[schema.GroupKind]
 	// results holds what the reconcile has read from the API server, by the text of the reference.
 	results map[string][]*unstructured.Unstructured
+	// cacheStale is true if a result has differed from the cache. A relist may skip the state that was
+	// read, in which case no event reports its end.
+	cacheStale bool
 }
 
 var _ composer.Turns = &turnTaker{}
@@ -70,8 +73,8 @@ func (t *turnTaker) Request(namespace string) bool {
 	return false
 }
 
-// read returns the objects that the reference matches on the API server.
-func (t *turnTaker) read(ctx context.Context, kind store.Kind, ref dependency.Reference) ([]*unstructured.Unstructured, error) {
+// read returns the objects that the reference matches on the API server, given the cached ones.
+func (t *turnTaker) read(ctx context.Context, kind store.Kind, ref dependency.Reference, cached []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
 	if ref.Name != "" && kind.Namespaced != (ref.Namespace != "") {
 		return nil, nil // No such object can exist.
 	}
@@ -84,6 +87,8 @@ func (t *turnTaker) read(ctx context.Context, kind store.Kind, ref dependency.Re
 		return nil, err
 	}
 	t.results[ref.String()] = objects
+	sameVersion := func(a, b *unstructured.Unstructured) bool { return a.GetResourceVersion() == b.GetResourceVersion() }
+	t.cacheStale = t.cacheStale || !slices.EqualFunc(objects, cached, sameVersion)
 	return objects, nil
 }
 
