@@ -9,6 +9,8 @@ import (
 	"os"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 )
@@ -28,6 +30,21 @@ func forEachSeed(t *testing.T, test func(t *testing.T, random *rand.Rand)) {
 		t.Run(fmt.Sprint("Seed", seed), func(t *testing.T) {
 			parallelIfSimulated(t)
 			framework.SeededScenario(t, seed, func(t *testing.T) { test(t, rand.New(rand.NewPCG(seed, 0))) })
+		})
+	}
+}
+
+// forEachKindAndSeed is forEachSeed for a claim kind and, unless the run is short, for an XR kind.
+func forEachKindAndSeed(t *testing.T, test func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand)) {
+	t.Helper()
+	kinds := map[string]schema.GroupVersionKind{"Claims": framework.TeamKind}
+	if !testing.Short() {
+		kinds["XRs"] = framework.AppKind
+	}
+	parallelIfSimulated(t)
+	for name, kind := range kinds {
+		t.Run(name, func(t *testing.T) {
+			forEachSeed(t, func(t *testing.T, random *rand.Rand) { test(t, kind, random) })
 		})
 	}
 }

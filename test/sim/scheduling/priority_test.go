@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -121,36 +122,31 @@ func startFleet(p *platform) (fleet []*unstructured.Unstructured, cluster *unstr
 }
 
 func TestNewXRBecomesReadyDuringAFanOut(t *testing.T) {
-	parallelIfSimulated(t)
-	for name, kind := range userKinds {
-		t.Run(name, func(t *testing.T) {
-			forEachSeed(t, func(t *testing.T, _ *rand.Rand) {
-				f := newBusyFunction()
-				p := newPlatform(t, kind, f.wrap)
-				_, cluster := startFleet(p)
-				for _, tc := range []struct {
-					xr, gadget string
-					spec       object
-					reconciles int
-				}{
-					{xr: "direct", gadget: "direct", reconciles: 1},
-					{xr: "nested", gadget: "nested-0", spec: object{"replicas": "1"}, reconciles: 2},
-				} {
-					xr := p.CreateXR(kind, tc.xr, tc.spec)
-					p.WaitUID(p.Object(framework.GadgetKind, tc.gadget))
-					p.Settle()
-					p.MergePatch(cluster, `{"spec":{"heartbeat":%q}}`, tc.xr)
-					f.waitCalls(p.Env, 10)
+	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, _ *rand.Rand) {
+		f := newBusyFunction()
+		p := newPlatform(t, kind, f.wrap)
+		_, cluster := startFleet(p)
+		for _, tc := range []struct {
+			xr, gadget string
+			spec       object
+			reconciles int
+		}{
+			{xr: "direct", gadget: "direct", reconciles: 1},
+			{xr: "nested", gadget: "nested-0", spec: object{"replicas": "1"}, reconciles: 2},
+		} {
+			xr := p.CreateXR(kind, tc.xr, tc.spec)
+			p.WaitUID(p.Object(framework.GadgetKind, tc.gadget))
+			p.Settle()
+			p.MergePatch(cluster, `{"spec":{"heartbeat":%q}}`, tc.xr)
+			f.waitCalls(p.Env, 10)
 
-					before := f.calls()
-					p.markReady(tc.gadget)
-					p.WaitReady(xr)
-					expectAtMost(t, "the "+tc.xr+" XR was ready", f.callsUntil(f.readyAfter, tc.xr)-before, tc.reconciles*callsPerReconcile)
-					f.waitCalls(p.Env, 10)
-				}
-			})
-		})
-	}
+			before := f.calls()
+			p.markReady(tc.gadget)
+			p.WaitReady(xr)
+			expectAtMost(t, "the "+tc.xr+" XR was ready", f.callsUntil(f.readyAfter, tc.xr)-before, tc.reconciles*callsPerReconcile)
+			f.waitCalls(p.Env, 10)
+		}
+	})
 }
 
 func TestFanOutDelaysNoNewXRAndFinishesDuringEdits(t *testing.T) {

@@ -28,10 +28,7 @@ import (
 
 const steps = 12
 
-var (
-	allFaults = slices.Concat(framework.Delays, framework.Failures)
-	userKinds = map[string]schema.GroupVersionKind{"XRs": framework.AppKind, "Claims": framework.TeamKind}
-)
+var allFaults = slices.Concat(framework.Delays, framework.Failures)
 
 // watchPool replays every stored version of the objects with the labels. An object occupies the
 // place in its field, if that is set. The result lists each allocation that has exceeded its limit.
@@ -129,16 +126,11 @@ func playScheduler(p *platform, random *rand.Rand) []string {
 }
 
 func TestPlacementsFitTheCapacityThatTheyRead(t *testing.T) {
-	parallelIfSimulated(t)
-	for name, kind := range userKinds {
-		t.Run(name, func(t *testing.T) {
-			forEachSeed(t, func(t *testing.T, random *rand.Rand) {
-				for _, violation := range playScheduler(newPlatform(t, kind, nil), random) {
-					t.Error(violation)
-				}
-			})
-		})
-	}
+	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand) {
+		for _, violation := range playScheduler(newPlatform(t, kind, nil), random) {
+			t.Error(violation)
+		}
+	})
 }
 
 // newAllocator serves a function that records one of four IP ranges of spec.network in an XR's status.
@@ -205,20 +197,18 @@ func playAllocator(env *framework.Env, kind schema.GroupVersionKind, random *ran
 }
 
 func TestRangesInStatusesNeverOverlap(t *testing.T) {
-	parallelIfSimulated(t)
-	for name, kind := range userKinds {
-		t.Run(name, func(t *testing.T) {
-			forEachSeed(t, func(t *testing.T, random *rand.Rand) {
-				for _, violation := range playAllocator(newAllocator(t, kind), kind, random) {
-					t.Error(violation)
-				}
-			})
-		})
-	}
+	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand) {
+		for _, violation := range playAllocator(newAllocator(t, kind), kind, random) {
+			t.Error(violation)
+		}
+	})
 }
 
 // This is the control of the two properties.
 func TestParallelXRsOverbook(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a short run omits the control")
+	}
 	optOut := func(env *framework.Env) {
 		const patch = `{"metadata":{"annotations":{%q:%s}}}`
 		xrd := framework.XRD(framework.AppKind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
