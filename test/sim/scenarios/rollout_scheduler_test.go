@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	rbacv1 "k8s.io/api/rbac/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -19,6 +21,21 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
+
+// definePlainReplicas makes replicas custom resources that are healthy at once. A replica that has
+// to start would restart its deployment's settling time whenever a tenant scales up.
+func definePlainReplicas(env *framework.Env) {
+	env.T.Helper()
+	crd := &apiextensionsv1.CustomResourceDefinition{}
+	readSchedulerManifest(env, "modelreplica", crd)
+	crd.SetGroupVersionKind(apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
+	crd.Spec.Versions[0].Storage = true
+	env.Create(crd)
+	role := &rbacv1.ClusterRole{}
+	readSchedulerManifest(env, "access", role)
+	role.Rules[0].Resources = []string{crd.Spec.Names.Plural}
+	env.Create(role)
+}
 
 // routeReplicas composes a ConfigMap for each scheduled replica of the deployment "model-0". It also requires
 // the other deployments, which makes the XR a consumer of all.
@@ -40,6 +57,7 @@ func routeReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 	return rsp, nil
 }
 
+// labelReplicas also marks the replicas as ready, because plain ones have no conditions.
 func labelReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	var input struct{ Release string }
 	if err := respond.Input(req, &input); err != nil {
@@ -50,6 +68,7 @@ func labelReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 		replica := unstructured.Unstructured{Object: r.GetResource().AsMap()}
 		replica.SetLabels(map[string]string{"release": input.Release})
 		r.Resource = respond.Struct(replica.Object)
+		r.Ready = fnv1.Ready_READY_TRUE
 	}
 	return rsp, nil
 }
@@ -57,11 +76,17 @@ func labelReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 func TestRolloutOfTheSchedulerFinishesWhileTenantsScale(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		base := framework.New(t)
-		env := &rollouttest.Env{Env: base, Composition: installScheduler(base)}
-		framework.Update(base, env.Composition, rollouttest.ShortenGracePeriod)
+		env := &rollouttest.Env{Env: base, Composition: installScheduler(base, definePlainReplicas)}
 		version := schema.GroupVersion{Group: schedulerGroup, Version: "v1alpha1"}
 		createInferenceCluster(base, "east", 16)
 		env.ServeFunction("label", labelReplicas)
+		setRelease := func(release string) {
+			framework.Update(base, env.Composition, func(c *v1.Composition) {
+				rollouttest.ShortenGracePeriod(c)
+				c.Spec.Pipeline = append(c.Spec.Pipeline[:1], framework.Step(env.FunctionName("label"), map[string]any{"release": release}))
+			})
+		}
+		setRelease("first")
 		xrs := env.CreateXRs(version.WithKind("ModelDeployment"), "model", 3, func(int) map[string]any {
 			return map[string]any{"replicas": int64(2), "gpusPerReplica": int64(1)}
 		})
@@ -74,11 +99,7 @@ func TestRolloutOfTheSchedulerFinishesWhileTenantsScale(t *testing.T) {
 		env.Govern("maxInFlight: 1")
 
 		publish := func(release string) {
-			env.Retarget(func() {
-				framework.Update(base, env.Composition, func(c *v1.Composition) {
-					c.Spec.Pipeline = append(c.Spec.Pipeline[:1], framework.Step(env.FunctionName("label"), map[string]any{"release": release}))
-				})
-			})
+			env.Retarget(func() { setRelease(release) })
 		}
 		// finish keeps scaling the first deployments up and down, until the rollout is complete.
 		finish := func(release string, scaled int) {

@@ -27,45 +27,56 @@ func inferenceKind(kind string) schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: schedulerGroup, Version: "v1alpha1", Kind: kind}
 }
 
+func readSchedulerManifest(env *framework.Env, file string, into any) {
+	env.T.Helper()
+	content, err := os.ReadFile(framework.Path("examples/scheduler/manifests/base/" + file + ".yaml"))
+	env.Must(err)
+	env.Must(yaml.Unmarshal(content, into))
+}
+
+func createSchedulerObject(env *framework.Env, file string) *unstructured.Unstructured {
+	env.T.Helper()
+	obj := &unstructured.Unstructured{}
+	readSchedulerManifest(env, file, obj)
+	env.Create(obj)
+	return obj
+}
+
+func defineSchedulerKind(env *framework.Env, xrdFile, compositionFile string) *v1.Composition {
+	env.T.Helper()
+	env.WaitCondition(createSchedulerObject(env, xrdFile), "Established", "True", "WatchingCompositeResource")
+	c := &v1.Composition{}
+	readSchedulerManifest(env, compositionFile, c)
+	c.Spec.Pipeline[0].FunctionRef.Name = env.FunctionName("scheduler")
+	env.Create(c)
+	return c
+}
+
 // installScheduler installs the scheduler example, and returns the Composition of ModelDeployments.
 // The example's names are fixed, so only one test at a time can install it on a real server.
-func installScheduler(env *framework.Env) *v1.Composition {
+func installScheduler(env *framework.Env, defineReplicas func(*framework.Env)) *v1.Composition {
 	env.T.Helper()
-	read := func(file string, into any) {
-		content, err := os.ReadFile(framework.Path("examples/scheduler/manifests/base/" + file + ".yaml"))
-		env.Must(err)
-		env.Must(yaml.Unmarshal(content, into))
-	}
-	create := func(file string) *unstructured.Unstructured {
-		obj := &unstructured.Unstructured{}
-		read(file, obj)
-		env.Create(obj)
-		// A shared operator's watches of the example's kinds outlive the test's ClusterRoles.
-		if plural, found, _ := unstructured.NestedString(obj.Object, "spec", "names", "plural"); found {
-			env.ExpectForbidden(plural)
-		}
-		return obj
-	}
-	compose := func(file string) *v1.Composition {
-		c := &v1.Composition{}
-		read(file, c)
-		c.Spec.Pipeline[0].FunctionRef.Name = env.FunctionName("scheduler")
-		env.Create(c)
-		return c
-	}
 	env.ServeFunction("scheduler", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return scheduler.Server{}.RunFunction(env.T.Context(), req)
 	})
-	create("access")
-	create("modelserver")
-	for _, file := range []string{"inferencecluster", "modelreplica", "modeldeployment"} {
-		env.WaitCondition(create(file), "Established", "True", "WatchingCompositeResource")
+	// A shared operator's watches of these kinds outlive the test's ClusterRoles.
+	for _, resource := range []string{"inferenceclusters", "modelreplicas", "modelservers", "modeldeployments"} {
+		env.ExpectForbidden(resource)
 	}
+	defineReplicas(env)
+	defineSchedulerKind(env, "inferencecluster", "inferencecluster-composition")
+	c := defineSchedulerKind(env, "modeldeployment", "composition")
 	env.WaitCreatable(inferenceKind("ModelDeployment"))
+	return c
+}
+
+// defineReplicaXRs installs the example's own replicas, which become ready when their servers start.
+func defineReplicaXRs(env *framework.Env) {
+	env.T.Helper()
+	createSchedulerObject(env, "access")
+	createSchedulerObject(env, "modelserver")
+	defineSchedulerKind(env, "modelreplica", "modelreplica-composition")
 	env.T.Cleanup(agent.Start(env.T.Context(), env.Client, 100*time.Millisecond))
-	compose("inferencecluster-composition")
-	compose("modelreplica-composition")
-	return compose("composition")
 }
 
 func createInferenceCluster(env *framework.Env, name string, gpus int) {
@@ -117,7 +128,7 @@ func expectServing(env *framework.Env, want int) {
 func TestWaitingDeploymentsDoNotOvercommitANewCluster(t *testing.T) {
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := framework.New(t)
-		installScheduler(env)
+		installScheduler(env, defineReplicaXRs)
 		submitDeployments(env)
 		expectServing(env, 0)
 		createInferenceCluster(env, "east", 4)
@@ -130,7 +141,7 @@ func TestWaitingDeploymentsDoNotOvercommitANewCluster(t *testing.T) {
 func TestSimultaneousDeploymentsDoNotOvercommitACluster(t *testing.T) {
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := framework.New(t)
-		installScheduler(env)
+		installScheduler(env, defineReplicaXRs)
 		createInferenceCluster(env, "east", 4)
 		submitDeployments(env)
 		expectServing(env, 4)
