@@ -200,7 +200,7 @@ test-all: build controlplane test-modules test-integration ## Run all tests that
 .PHONY: test-race
 test-race: controlplane ## Test the tracker, the engine and the function runner with the race detector. Needs a C compiler.
 	CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci ./test/integration/engine \
-		./internal/dependency/... ./internal/engine/... ./internal/function/... $(ARGS)
+		./internal/dependency/... ./internal/engine/... ./internal/function/... ./internal/history/... $(ARGS)
 
 .PHONY: test-sim
 test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run only the simulated scenarios, with SEED=1. SERVER=real uses a control plane.
