@@ -77,11 +77,12 @@ type stepCaller struct {
 func (c *stepCaller) Call(ctx context.Context, name string, req *pipeline.Request) (*pipeline.Response, error) {
 	c.iterations++
 	start := time.Now()
-	resp, err := c.callWhenAdmitted(ctx, name, req)
+	var waited time.Duration
+	resp, err := c.callWhenAdmitted(ctx, name, req, &waited)
 	if c.Inspector != nil {
 		inspection := function.Inspection{
 			XR: client.ObjectKeyFromObject(c.op), Kind: opsv1alpha1.GroupVersion.WithKind(opsv1alpha1.KindOperation),
-			Step: c.step, Function: name, Iteration: c.iterations, Start: start, Duration: time.Since(start), Request: req.Compact(), Err: err,
+			Step: c.step, Function: name, Iteration: c.iterations, Start: start, Duration: time.Since(start) - waited, Request: req.Compact(), Err: err,
 		}
 		if resp != nil {
 			inspection.Response = resp.Encoded()
@@ -93,7 +94,9 @@ func (c *stepCaller) Call(ctx context.Context, name string, req *pipeline.Reques
 
 // callWhenAdmitted sends the request at most once. A throttled call was not sent. If it is the
 // attempt's first, the worker is released. A later one waits, to avoid repeating the earlier calls.
-func (a *attempt) callWhenAdmitted(ctx context.Context, name string, req *pipeline.Request) (*pipeline.Response, error) {
+// All waits are added to *waited.
+func (a *attempt) callWhenAdmitted(ctx context.Context, name string, req *pipeline.Request, waited *time.Duration) (*pipeline.Response, error) {
+	ctx = function.MeasureWait(ctx, waited)
 	for {
 		resp, err := a.Caller.Call(ctx, name, req)
 		if !isThrottled(err) {
@@ -107,6 +110,7 @@ func (a *attempt) callWhenAdmitted(ctx context.Context, name string, req *pipeli
 		case <-ctx.Done():
 			return nil, err
 		case <-time.After(throttleDelay):
+			*waited += throttleDelay
 		}
 	}
 }

@@ -46,7 +46,7 @@ type connection struct {
 	target         target
 	client         *grpc.ClientConn
 	dns            *dnsRefresher
-	gate           *gate
+	limiter        *limiter
 	callTimeout    time.Duration
 	connectTimeout time.Duration
 	messageLimit   int
@@ -65,11 +65,11 @@ type connection struct {
 }
 
 // dial creates a connection without blocking. down is the previous connection's error, if any.
-func (c *Connections) dial(at target, g *gate, down *callError) (*connection, error) {
+func (c *Connections) dial(at target, l *limiter, down *callError) (*connection, error) {
 	conn := &connection{
 		dns:            newDNSRefresher(),
 		target:         at,
-		gate:           g,
+		limiter:        l,
 		callTimeout:    c.config.CallTimeout,
 		connectTimeout: c.config.ConnectTimeout,
 		messageLimit:   c.config.MessageLimit,
@@ -124,21 +124,27 @@ func (c *connection) redialCause() *callError {
 	return c.down
 }
 
-func (c *connection) call(ctx context.Context, req *pipeline.Request, probe bool) (*pipeline.Response, *callError) {
+// prepare waits for the connection, and checks that it can carry the request.
+func (c *connection) prepare(ctx context.Context, req *pipeline.Request, probe bool) *callError {
+	ctx, cancel := context.WithTimeout(ctx, c.callTimeout)
+	defer cancel()
 	if callErr := c.waitReady(ctx, probe); callErr != nil {
-		return nil, callErr
+		return callErr
 	}
 	c.dns.refresh()
 	if req.Size() > c.messageLimit {
-		return nil, &callError{code: codes.ResourceExhausted, cause: "the request is larger than the limit of " + formatSize(c.messageLimit)}
+		return &callError{code: codes.ResourceExhausted, cause: "the request is larger than the limit of " + formatSize(c.messageLimit)}
 	}
-	permit, rejected := c.gate.acquire(ctx)
-	if rejected != nil {
-		return nil, rejected
-	}
+	return nil
+}
+
+// send makes a call whose timeout began at start, and releases its permit.
+func (c *connection) send(ctx context.Context, req *pipeline.Request, permit *permit, start time.Time) (*pipeline.Response, *callError) {
+	ctx, cancel := context.WithDeadline(ctx, start.Add(c.callTimeout))
+	defer cancel()
 	var resp *pipeline.Response
 	callErr := &callError{code: codes.Canceled} // reported if the call panics
-	defer func() { c.gate.release(permit, callErr) }()
+	defer func() { c.limiter.release(permit, callErr) }()
 	resp, callErr = c.callWithFallback(ctx, req)
 	return resp, callErr
 }

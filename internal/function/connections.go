@@ -45,8 +45,8 @@ type ConnectionsConfig struct {
 	// name a development server.
 	AllowDevelopment bool
 
-	// CallTimeout limits one call, connecting included. Zero means
-	// DefaultCallTimeout.
+	// CallTimeout limits one call. It includes connecting, but not the wait for a busy function. Zero
+	// means DefaultCallTimeout.
 	CallTimeout time.Duration
 
 	// ConnectTimeout limits the wait for a connection. After a failure, calls fail immediately,
@@ -85,10 +85,10 @@ type ConnectionsConfig struct {
 type Connections struct {
 	config ConnectionsConfig
 
-	mu     sync.Mutex // guards the fields below; not held during I/O
-	open   map[string]*connection
-	gates  map[string]versionedGate // outlive connections, because a redial does not fix a hung function
-	closed bool
+	mu       sync.Mutex // guards the fields below; not held during I/O
+	open     map[string]*connection
+	limiters map[string]versionedLimiter // outlive connections, because a redial does not fix a hung function
+	closed   bool
 }
 
 var _ pipeline.Caller = &Connections{}
@@ -113,7 +113,7 @@ func NewConnections(config ConnectionsConfig) (*Connections, error) {
 	if config.Metrics == nil {
 		config.Metrics = NewMetrics(nil)
 	}
-	return &Connections{config: config, open: map[string]*connection{}, gates: map[string]versionedGate{}}, nil
+	return &Connections{config: config, open: map[string]*connection{}, limiters: map[string]versionedLimiter{}}, nil
 }
 
 // Call calls the function's active revision or development server. A failed RPC returns a
@@ -130,29 +130,50 @@ func (c *Connections) Call(ctx context.Context, function string, req *pipeline.R
 	}
 	defer c.release(conn)
 
-	finish := c.config.Metrics.startCall(function, conn)
-	resp, err := c.callOn(ctx, conn, function, at, req, probe)
-	finish(resp, err)
+	resp, err := c.callOn(ctx, conn, function, req, probe)
 	return resp, explainSize(err, req)
 }
 
-func (c *Connections) callOn(
-	ctx context.Context, conn *connection, function string, at target, req *pipeline.Request, probe bool,
-) (*pipeline.Response, error) {
-	limited, cancel := context.WithTimeout(ctx, c.config.CallTimeout)
-	defer cancel()
-	resp, callErr := conn.call(limited, req, probe)
+func (c *Connections) callOn(ctx context.Context, conn *connection, function string, req *pipeline.Request, probe bool) (*pipeline.Response, error) {
+	start := time.Now()
+	if callErr := conn.prepare(ctx, req, probe); callErr != nil {
+		err := c.errorFor(ctx, function, conn.target, callErr)
+		finish := c.config.Metrics.startCall(function, conn, start)
+		finish(nil, err)
+		return nil, err
+	}
+
+	// The limiter's waits and rejections are the operator's own. They count neither in the function's
+	// metrics nor toward its timeout.
+	arrived := time.Now()
+	permit, rejected := conn.limiter.acquire(ctx)
+	waited := time.Since(arrived)
+	addWait(ctx, waited)
+	if rejected != nil {
+		return nil, c.errorFor(ctx, function, conn.target, rejected)
+	}
+	start = start.Add(waited)
+
+	finish := c.config.Metrics.startCall(function, conn, start)
+	resp, callErr := conn.send(ctx, req, permit, start)
 	if callErr != nil && callErr.timedOut {
 		c.markSuspect(conn)
 	}
+	err := c.errorFor(ctx, function, conn.target, callErr)
+	finish(resp, err)
+	return resp, err
+}
+
+// errorFor returns the error that Call reports for callErr, which may be nil.
+func (c *Connections) errorFor(ctx context.Context, function string, at target, callErr *callError) error {
 	switch {
 	case callErr == nil:
-		return resp, nil
+		return nil
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("function %q at %s: %w", function, at.endpoint, ctx.Err())
+		return fmt.Errorf("function %q at %s: %w", function, at.endpoint, ctx.Err())
 	default:
 		cause := c.explainFailure(ctx, function, at, callErr)
-		return nil, &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled}
+		return &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled}
 	}
 }
 
@@ -168,7 +189,7 @@ func (c *Connections) Forget(function string) {
 func (c *Connections) Remove(function string) {
 	c.Forget(function)
 	c.mu.Lock()
-	delete(c.gates, function)
+	delete(c.limiters, function)
 	c.mu.Unlock()
 	c.config.Metrics.dropFunction(function)
 }
@@ -177,8 +198,8 @@ func (c *Connections) Remove(function string) {
 func (c *Connections) ForgetXR(xr types.UID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, g := range c.gates {
-		g.forget(xr)
+	for _, l := range c.limiters {
+		l.forget(xr)
 	}
 }
 
@@ -220,7 +241,7 @@ func (c *Connections) acquireLocked(function string, at target) (conn, idle *con
 	}
 
 	// A new connection resolves the name immediately, whereas gRPC rate-limits re-resolution.
-	fresh, err := c.dial(at, c.gateLocked(function, at), down)
+	fresh, err := c.dial(at, c.limiterLocked(function, at), down)
 	if err != nil {
 		return nil, nil, false, err
 	}
@@ -230,21 +251,21 @@ func (c *Connections) acquireLocked(function string, at target) (conn, idle *con
 	return fresh, idle, down != nil, nil
 }
 
-type versionedGate struct {
-	*gate
+type versionedLimiter struct {
+	*limiter
 
 	version, endpoint string
 }
 
-// gateLocked returns the function's gate, which is reset when the version or endpoint changes.
-func (c *Connections) gateLocked(function string, at target) *gate {
-	g, ok := c.gates[function]
-	if !ok || g.version != at.version || g.endpoint != at.endpoint {
-		g = versionedGate{gate: newGate(c.config.HangingCalls, c.config.CallTimeout), version: at.version, endpoint: at.endpoint}
-		g.slowLimit = c.config.SlowCalls
-		c.gates[function] = g
+// limiterLocked returns the function's limiter, which is reset when the version or endpoint changes.
+func (c *Connections) limiterLocked(function string, at target) *limiter {
+	l, ok := c.limiters[function]
+	if !ok || l.version != at.version || l.endpoint != at.endpoint {
+		l = versionedLimiter{limiter: newLimiter(c.config.HangingCalls, c.config.CallTimeout), version: at.version, endpoint: at.endpoint}
+		l.slowLimit = c.config.SlowCalls
+		c.limiters[function] = l
 	}
-	return g.gate
+	return l.limiter
 }
 
 // markSuspect makes later calls use a new connection, because a hung function is indistinguishable

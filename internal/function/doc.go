@@ -11,7 +11,7 @@
 //
 // A call that may have reached its function is never retried. An unreachable function is probed by
 // one call at a time (see connection), and a hung function can block only some of the workers (see
-// gate), so XRs that use other functions keep reconciling.
+// limiter), so XRs that use other functions keep reconciling.
 //
 // # Errors
 //

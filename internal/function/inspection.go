@@ -28,7 +28,7 @@ type Inspection struct {
 	// Cached is true if the response came from the cache.
 	Cached bool
 
-	// Start and Duration time the call or cache lookup.
+	// Start and Duration time the call or cache lookup. Duration excludes the wait for a busy function.
 	Start    time.Time
 	Duration time.Duration
 

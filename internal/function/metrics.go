@@ -88,11 +88,10 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 }
 
 // startCall counts a request, and returns the function that records its outcome.
-func (m *Metrics) startCall(function string, conn *connection) func(*pipeline.Response, error) {
+func (m *Metrics) startCall(function string, conn *connection, startTime time.Time) func(*pipeline.Response, error) {
 	image := conn.target.image
 	endpoint := cmp.Or(conn.target.sharedEndpoint, conn.target.endpoint)
 	m.requests.WithLabelValues(function, image, endpoint, conn.method()).Inc()
-	startTime := time.Now()
 	return func(resp *pipeline.Response, err error) {
 		labels := []string{function, image, endpoint, conn.method(), codeOf(err).String(), severityOf(resp)}
 		m.responses.WithLabelValues(labels...).Inc()

@@ -132,6 +132,9 @@ func StartStep(ctx context.Context, name, function string) (context.Context, Ste
 	return ctx, Step{interval: i, name: name, function: function}
 }
 
+// Exclude deducts the operator's own wait from the step's duration. Its span still covers the wait.
+func (s *Step) Exclude(waited time.Duration) { s.start = s.start.Add(waited) }
+
 // End records the step; see v1alpha1.ReconcileStep.
 func (s Step) End(calls, cacheHits int, failed bool) {
 	r := s.recording

@@ -95,7 +95,7 @@ type Trigger struct {
 type ReconcileStep struct {
 	Name     string `json:"name"`
 	Function string `json:"function"`
-	// Duration includes the time to read required resources.
+	// Duration includes the time to read required resources, but not the wait for a busy function.
 	Duration metav1.Duration `json:"duration"`
 	// Calls counts the attempts to call the function, and CacheHits the responses that were reused.
 	Calls     int `json:"calls"`

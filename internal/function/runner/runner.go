@@ -106,12 +106,16 @@ func (r *Runner) Run(ctx context.Context, step Step) (*pipeline.StepResult, erro
 	ctx, recording := history.StartStep(ctx, step.Name, step.Function)
 	var counts callCounts
 	result, err := r.run(ctx, step, &counts)
+	recording.Exclude(counts.waited)
 	recording.End(counts.calls, counts.cacheHits, err != nil || pipeline.IsFatal(result.Response))
 	return result, err
 }
 
 // callCounts counts how the requests of one step were served.
-type callCounts struct{ calls, cacheHits int }
+type callCounts struct {
+	calls, cacheHits int
+	waited           time.Duration // see function.MeasureWait
+}
 
 func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipeline.StepResult, error) {
 	// Only a success restores the hint, so seeds that crash a function are not sent again.
@@ -164,11 +168,13 @@ type cachingCaller struct {
 func (c *cachingCaller) Call(ctx context.Context, name string, req *pipeline.Request) (*pipeline.Response, error) {
 	startTime := c.config.Clock.Now()
 	var err error
-	c.last, err = c.obtain(ctx, name, req)
+	var waited time.Duration
+	c.last, err = c.obtain(function.MeasureWait(ctx, &waited), name, req)
+	c.counts.waited += waited
 	if c.config.Inspector != nil {
 		inspection := function.Inspection{
 			XR: c.step.XR, Kind: c.step.Kind, Step: c.step.Name, Function: name, Iteration: c.counts.calls + c.counts.cacheHits,
-			Cached: c.last.cached, Start: startTime, Duration: c.config.Clock.Since(startTime), Request: req.Compact(), Err: err,
+			Cached: c.last.cached, Start: startTime, Duration: max(0, c.config.Clock.Since(startTime)-waited), Request: req.Compact(), Err: err,
 		}
 		if err == nil {
 			inspection.Response = c.last.Encoded()

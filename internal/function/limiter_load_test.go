@@ -23,14 +23,14 @@ func bulkOrigin(tenant string) Origin {
 
 // A loadedFunction serves a fixed number of calls at once, in their order, in a synctest bubble.
 type loadedFunction struct {
-	t      *testing.T
-	gate   *gate
-	slots  chan struct{}
-	served atomic.Int64
+	t       *testing.T
+	limiter *limiter
+	slots   chan struct{}
+	served  atomic.Int64
 }
 
 func newLoadedFunction(t *testing.T, slots int) *loadedFunction {
-	return &loadedFunction{t: t, gate: newGate(testLimit, DefaultCallTimeout), slots: make(chan struct{}, slots)}
+	return &loadedFunction{t: t, limiter: newLimiter(testLimit, DefaultCallTimeout), slots: make(chan struct{}, slots)}
 }
 
 // call returns the number of other calls that ended before the function began this one. Like a
@@ -38,17 +38,18 @@ func newLoadedFunction(t *testing.T, slots int) *loadedFunction {
 func (f *loadedFunction) call(origin Origin, cost time.Duration) (waitedFor int64) {
 	before := f.served.Load()
 	ctx := WithOrigin(f.t.Context(), origin)
-	p, rejected := f.gate.acquire(ctx)
+	p, rejected := f.limiter.acquire(ctx)
 	for rejected != nil {
 		<-time.After(time.Second)
-		p, rejected = f.gate.acquire(ctx)
+		p, rejected = f.limiter.acquire(ctx)
 	}
+	<-time.After(cost % time.Microsecond) // This orders the calls that are admitted together.
 	f.slots <- struct{}{}
 	waitedFor = f.served.Load() - before
 	<-time.After(cost)
 	f.served.Add(1)
 	<-f.slots
-	f.gate.release(p, nil)
+	f.limiter.release(p, nil)
 	return waitedFor
 }
 
@@ -60,8 +61,8 @@ func fixedCost(d time.Duration) costFunc { return func(*rand.Rand) time.Duration
 func (f *loadedFunction) fanOut(origin Origin, cost costFunc) time.Duration {
 	random := rand.New(rand.NewPCG(1, 2))
 	costs := make(chan time.Duration, fanOutCalls)
-	for range fanOutCalls {
-		costs <- cost(random)
+	for i := range time.Duration(fanOutCalls) {
+		costs <- cost(random) + i // Calls that ended at the same instant would do so in a random order.
 	}
 	close(costs)
 	began := time.Now()
@@ -120,7 +121,7 @@ func TestBulkCallsKeepTheThroughputOfAFunction(t *testing.T) {
 					// The first fan-out has to find the function's capacity.
 					bounds := []float64{1.3, 1.1}
 					if slots == 8 {
-						bounds[1] = 1.25 // Slots are idle while the gate measures the unloaded latency.
+						bounds[1] = 1.25 // Slots are idle while the limiter measures the unloaded latency.
 					}
 					if name == "Mixed" {
 						bounds = []float64{2.5, 2} // A run of quick calls can lower the limit for a while.
@@ -170,7 +171,7 @@ func TestBulkLimitRecoversWhenTheNetworkBecomesSlower(t *testing.T) {
 		f := newLoadedFunction(t, 1000)
 		f.fanOut(bulkOrigin(""), fixedCost(10*time.Millisecond))
 		t.Logf("The fan-out took %s", f.fanOut(bulkOrigin(""), fixedCost(500*time.Millisecond)))
-		if limit := f.gate.capacity.limit; limit < fanOutWorkers {
+		if limit := f.limiter.latency.limit; limit < fanOutWorkers {
 			t.Errorf("the limit is %d, want at least %d", limit, fanOutWorkers)
 		}
 	})
@@ -180,9 +181,9 @@ func TestBulkLimitTellsSlowerCallsFromSaturation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const before = 100 * time.Millisecond
 		f := newLoadedFunction(t, 1000)
-		f.gate.capacity = capacity{limit: 4, recent: before, unloaded: before}
-		f.fanOut(bulkOrigin(""), fixedCost(maxSlowdown*before))
-		if limit := f.gate.capacity.limit; limit < fanOutWorkers {
+		f.limiter.latency = latency{limit: 4, recent: before, unloaded: before}
+		f.fanOut(bulkOrigin(""), fixedCost(maxSlowdown*before-time.Millisecond))
+		if limit := f.limiter.latency.limit; limit < fanOutWorkers {
 			t.Errorf("the limit is %d, want at least %d", limit, fanOutWorkers)
 		}
 	})
@@ -210,7 +211,7 @@ func TestCallsThatOvertakeAFanOut(t *testing.T) {
 
 func TestBulkCallsDoNotWaitForAHungFunction(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		d := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		for range 40 {
 			d.callFrom(t, bulkOrigin(""), testDeadline, timeoutError())
 		}
@@ -227,7 +228,7 @@ func TestBulkCallsDoNotWaitForAHungFunction(t *testing.T) {
 
 func TestOneTenantCannotTakeAllTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		d := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		for range 10 {
 			d.callFrom(t, bulkOrigin("busy"), time.Second/2, nil)
 		}
@@ -235,5 +236,92 @@ func TestOneTenantCannotTakeAllTurns(t *testing.T) {
 		d.callFrom(t, bulkOrigin("quiet"), time.Millisecond, nil)
 		d.expect(t, "with another tenant", minBulkLimit+1, 0)
 		d.calls.Wait()
+	})
+}
+
+func TestPipelineOfAUserIsQuickDuringAFanOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const steps, cost = 4, 200 * time.Millisecond
+		f := newLoadedFunction(t, 2)
+		var bulk sync.WaitGroup
+		bulk.Go(func() { f.fanOut(bulkOrigin(""), fixedCost(cost)) })
+		for range 10 {
+			<-time.After(10*cost + cost/3)
+			before := f.served.Load()
+			for range steps {
+				f.call(Origin{}, cost)
+				<-time.After(time.Millisecond)
+			}
+			if others := f.served.Load() - before - steps; others >= 4*steps {
+				t.Errorf("%d bulk calls ended during a pipeline of %d steps, want fewer than 4 for each", others, steps)
+			}
+		}
+		bulk.Wait()
+	})
+}
+
+func TestOneSlowResponseDoesNotLowerTheBulkLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const cost = 10 * time.Millisecond
+		f := newLoadedFunction(t, 1000)
+		var bulk sync.WaitGroup
+		bulk.Go(func() { f.fanOut(bulkOrigin(""), fixedCost(cost)) })
+		<-time.After(10 * cost)
+		f.call(bulkOrigin(""), 90*cost)
+		bulk.Wait()
+		if limit := f.limiter.latency.limit; limit < fanOutWorkers {
+			t.Errorf("the limit is %d, want at least %d", limit, fanOutWorkers)
+		}
+	})
+}
+
+func TestBulkCallsDoNotWaitForASlowFunction(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const took = 30 * time.Second
+		d := &limiterDriver{limiter: newLimiter(testLimit, DefaultCallTimeout)}
+		d.slowLimit = 24
+		d.call(t, took, nil)
+		d.calls.Wait()
+		for range 30 {
+			d.callFrom(t, bulkOrigin(""), took, nil)
+		}
+		<-time.After(minOverdueAfter)
+		d.expect(t, "beyond its share of the workers", 1+24, 6)
+		d.calls.Wait()
+	})
+}
+
+func TestBulkCallIsPromotedBeforeItsReconcileTimesOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newLoadedFunction(t, 1)
+		f.limiter.timeout = testDeadline
+		var calls sync.WaitGroup
+		for range 30 {
+			calls.Go(func() { f.call(bulkOrigin(""), 450*time.Millisecond) })
+		}
+		<-time.After(testDeadline/2 + recheckInterval)
+		f.limiter.mu.Lock()
+		if n := len(f.limiter.waiting); n > 0 {
+			t.Errorf("%d calls still wait", n)
+		}
+		f.limiter.mu.Unlock()
+		calls.Wait()
+	})
+}
+
+func TestUserCallLeavesTheWaitingListFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const took = 100 * time.Millisecond
+		bulk := &limiterDriver{limiter: newLimiter(1, testDeadline)}
+		for range 5 {
+			bulk.callFrom(t, bulkOrigin(""), took, nil)
+		}
+		synctest.Wait()
+		user := &limiterDriver{limiter: bulk.limiter}
+		user.call(t, took, nil)
+		<-time.After(took)
+		user.expect(t, "after the first response", 1, 0)
+		user.calls.Wait()
+		bulk.calls.Wait()
 	})
 }

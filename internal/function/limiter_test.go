@@ -4,6 +4,7 @@
 package function
 
 import (
+	"context"
 	"strconv"
 	"strings"
 	"sync"
@@ -27,9 +28,9 @@ func timeoutError() *callError {
 	return &callError{code: codes.DeadlineExceeded, cause: "no response within 20s", timedOut: true}
 }
 
-// gateDriver simulates calls through a gate in a synctest bubble.
-type gateDriver struct {
-	*gate
+// limiterDriver simulates calls through a limiter in a synctest bubble.
+type limiterDriver struct {
+	*limiter
 
 	calls     sync.WaitGroup
 	admitted  atomic.Int64
@@ -39,11 +40,11 @@ type gateDriver struct {
 }
 
 // call starts a call with the given latency and result.
-func (d *gateDriver) call(t *testing.T, took time.Duration, result *callError) {
+func (d *limiterDriver) call(t *testing.T, took time.Duration, result *callError) {
 	d.callFrom(t, Origin{}, took, result)
 }
 
-func (d *gateDriver) callFrom(t *testing.T, origin Origin, took time.Duration, result *callError) {
+func (d *limiterDriver) callFrom(t *testing.T, origin Origin, took time.Duration, result *callError) {
 	d.calls.Go(func() {
 		permit, callErr := d.acquire(WithOrigin(t.Context(), origin))
 		if callErr != nil {
@@ -60,13 +61,13 @@ func (d *gateDriver) callFrom(t *testing.T, origin Origin, took time.Duration, r
 	})
 }
 
-func (d *gateDriver) callN(t *testing.T, n int, took time.Duration, result *callError) {
+func (d *limiterDriver) callN(t *testing.T, n int, took time.Duration, result *callError) {
 	for range n {
 		d.call(t, took, result)
 	}
 }
 
-func (d *gateDriver) expect(t *testing.T, when string, admitted, rejected int64) {
+func (d *limiterDriver) expect(t *testing.T, when string, admitted, rejected int64) {
 	t.Helper()
 	synctest.Wait()
 	if d.admitted.Load() != admitted || d.rejected.Load() != rejected {
@@ -74,24 +75,20 @@ func (d *gateDriver) expect(t *testing.T, when string, admitted, rejected int64)
 	}
 }
 
-func TestGateBurstGrowsWithResponses(t *testing.T) {
+func TestLimiterHoldsABurstUntilAResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, 32, 10*time.Millisecond, nil)
 		p.expect(t, "before the first response", testLimit, 0)
 		p.calls.Wait()
 		p.expect(t, "after all calls", 32, 0)
-		p.callN(t, 32, 10*time.Millisecond, nil)
-		p.expect(t, "after many responses", 32+3*testLimit, 0)
-		p.calls.Wait()
-		p.expect(t, "after all calls", 64, 0)
 	})
 }
 
-func TestGateLimitsHungFunction(t *testing.T) {
+func TestLimiterLimitsHungFunction(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const deadline = 20 * time.Second
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, 40, deadline, timeoutError())
 		p.expect(t, "at first", testLimit, 0)
 		<-time.After(minOverdueAfter)
@@ -123,10 +120,10 @@ func TestGateLimitsHungFunction(t *testing.T) {
 	})
 }
 
-func TestGateAdmitsSlowFunction(t *testing.T) {
+func TestLimiterAdmitsSlowFunction(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const took = 10 * time.Second
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, 1, took, nil)
 		p.calls.Wait()
 		for iteration := range int64(3) {
@@ -138,9 +135,9 @@ func TestGateAdmitsSlowFunction(t *testing.T) {
 }
 
 // XRs whose calls hang must not block other XRs that use the function.
-func TestGateAdmitsOneProbeAtATime(t *testing.T) {
+func TestLimiterAdmitsOneProbeAtATime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, testLimit, 20*time.Second, timeoutError())
 		<-time.After(minOverdueAfter)
 		for i := range int64(5) {
@@ -152,9 +149,9 @@ func TestGateAdmitsOneProbeAtATime(t *testing.T) {
 	})
 }
 
-func TestGateBoundsWaitTime(t *testing.T) {
+func TestLimiterBoundsWaitTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &gateDriver{gate: newGate(1, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(1, testDeadline)}
 		p.call(t, time.Minute, nil)
 		synctest.Wait()
 		startTime := time.Now()
@@ -166,10 +163,10 @@ func TestGateBoundsWaitTime(t *testing.T) {
 }
 
 // Before the first response, a slow function looks hung. Rejections must be marked as throttled.
-func TestGateThrottlesBeforeFirstResponse(t *testing.T) {
+func TestLimiterThrottlesBeforeFirstResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const took = 4 * time.Second
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		for range 3 {
 			p.callN(t, 32, took, nil)
 			p.calls.Wait()
@@ -186,7 +183,7 @@ func TestGateThrottlesBeforeFirstResponse(t *testing.T) {
 	})
 }
 
-func TestGateLatencyEstimateDecays(t *testing.T) {
+func TestLimiterLatencyEstimateDecays(t *testing.T) {
 	cases := map[string]struct {
 		first *callError
 		after time.Duration
@@ -198,7 +195,7 @@ func TestGateLatencyEstimateDecays(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+				p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 				p.callN(t, 1, 11*time.Second, tc.first)
 				p.calls.Wait()
 				<-time.After(tc.after)
@@ -218,10 +215,10 @@ func TestGateLatencyEstimateDecays(t *testing.T) {
 }
 
 // One timeout does not mark a slow function as hung.
-func TestGateToleratesSingleTimeout(t *testing.T) {
+func TestLimiterToleratesSingleTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const took = 5 * time.Second
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, 1, took, nil)
 		p.calls.Wait()
 		p.callN(t, 1, testDeadline, timeoutError())
@@ -234,9 +231,9 @@ func TestGateToleratesSingleTimeout(t *testing.T) {
 	})
 }
 
-func TestGateResponseClearsLastError(t *testing.T) {
+func TestLimiterResponseClearsLastError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &gateDriver{gate: newGate(1, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(1, testDeadline)}
 		p.callN(t, 1, testDeadline, timeoutError())
 		p.calls.Wait()
 		p.callN(t, 1, time.Millisecond, &callError{code: codes.Unknown, cause: "no", responded: true})
@@ -250,50 +247,50 @@ func TestGateResponseClearsLastError(t *testing.T) {
 func TestForgetXRDropsOnlyItsFailure(t *testing.T) {
 	c := connect(t, fakefunction.NewInstalled(), nil)
 	c.mu.Lock()
-	g := c.gateLocked("f", target{})
+	l := c.limiterLocked("f", target{})
 	c.mu.Unlock()
 	for _, xr := range []types.UID{"deleted", "kept"} {
-		permit, _ := g.acquire(WithOrigin(t.Context(), Origin{XR: xr}))
-		g.release(permit, timeoutError())
+		permit, _ := l.acquire(WithOrigin(t.Context(), Origin{XR: xr}))
+		l.release(permit, timeoutError())
 	}
 	c.ForgetXR("deleted")
-	if len(g.failures) != 1 || g.failures["kept"] == nil {
-		t.Errorf("got failures %v, want only that of the remaining XR", g.failures)
+	if len(l.failures) != 1 || l.failures["kept"] == nil {
+		t.Errorf("got failures %v, want only that of the remaining XR", l.failures)
 	}
 }
 
-func TestGateIsPerVersion(t *testing.T) {
+func TestLimiterIsPerVersion(t *testing.T) {
 	i := fakefunction.NewInstalled()
 	c := connect(t, i, nil)
 	at := target{endpoint: "dns:///f.ns:9443", version: "one"}
-	gate := func(at target) *gate {
+	limiter := func(at target) *limiter {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return c.gateLocked("f", at)
+		return c.limiterLocked("f", at)
 	}
-	first := gate(at)
+	first := limiter(at)
 	c.Forget("f")
-	if gate(at) != first {
-		t.Error("Forget reset the gate")
+	if limiter(at) != first {
+		t.Error("Forget reset the limiter")
 	}
 	at.version = "two"
-	second := gate(at)
+	second := limiter(at)
 	if second == first {
-		t.Error("a new version reused the gate")
+		t.Error("a new version reused the limiter")
 	}
 	at.endpoint = "dns:///elsewhere:9443"
-	if gate(at) == second {
-		t.Error("a new endpoint reused the gate")
+	if limiter(at) == second {
+		t.Error("a new endpoint reused the limiter")
 	}
 	c.Remove("f")
-	if len(c.gates) != 0 {
-		t.Error("Remove did not delete the gate")
+	if len(c.limiters) != 0 {
+		t.Error("Remove did not delete the limiter")
 	}
 }
 
-func TestGateLimitsSlowFunctionThatHangs(t *testing.T) {
+func TestLimiterLimitsSlowFunctionThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, 1, 3*time.Second, nil)
 		p.calls.Wait()
 		p.callN(t, 40, testDeadline, timeoutError())
@@ -309,10 +306,10 @@ func TestGateLimitsSlowFunctionThatHangs(t *testing.T) {
 	})
 }
 
-func TestGateAllowsLatencyNearDeadline(t *testing.T) {
+func TestLimiterAllowsLatencyNearDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const took = testDeadline * 2 / 3
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, 1, took, nil)
 		p.calls.Wait()
 		for range 3 {
@@ -323,10 +320,10 @@ func TestGateAllowsLatencyNearDeadline(t *testing.T) {
 	})
 }
 
-func TestGateRejectionReportsLastError(t *testing.T) {
+func TestLimiterRejectionReportsLastError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		broken := &callError{code: codes.Unavailable, cause: "the connection was lost during the call; the function may have crashed"}
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, 20, 8*time.Second, broken)
 		p.calls.Wait()
 		p.rejected.Store(0)
@@ -340,9 +337,9 @@ func TestGateRejectionReportsLastError(t *testing.T) {
 }
 
 // One call in ten is slow, which must not cause rejections.
-func TestGateToleratesTailLatency(t *testing.T) {
+func TestLimiterToleratesTailLatency(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		p.callN(t, 1, 6*time.Second, nil)
 		p.calls.Wait()
 		for i := range 1000 {
@@ -359,20 +356,20 @@ func TestGateToleratesTailLatency(t *testing.T) {
 }
 
 // hang starts n calls that time out, for different XRs of a tenant.
-func (d *gateDriver) hang(t *testing.T, tenant string, n int) {
+func (d *limiterDriver) hang(t *testing.T, tenant string, n int) {
 	for i := range n {
 		d.callFrom(t, Origin{Tenant: tenant, XR: types.UID(strconv.Itoa(i))}, testDeadline, timeoutError())
 	}
 }
 
-func TestGateReservesCallsForOtherTenants(t *testing.T) {
+func TestLimiterReservesCallsForOtherTenants(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		slow := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		slow := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		for _, tenant := range []string{"slow", "also-slow"} {
 			slow.hang(t, tenant, 12)
 			<-time.After(3 * minOverdueAfter)
 		}
-		other := &gateDriver{gate: slow.gate}
+		other := &limiterDriver{limiter: slow.limiter}
 		for range 20 {
 			other.callFrom(t, Origin{Tenant: "other"}, 10*time.Millisecond, nil)
 		}
@@ -382,9 +379,9 @@ func TestGateReservesCallsForOtherTenants(t *testing.T) {
 	})
 }
 
-func TestGateLimitsFunctionThatHangsForAllTenants(t *testing.T) {
+func TestLimiterLimitsFunctionThatHangsForAllTenants(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
 		for i := range 100 {
 			p.hang(t, strconv.Itoa(i), 1)
 		}
@@ -397,24 +394,24 @@ func TestGateLimitsFunctionThatHangsForAllTenants(t *testing.T) {
 }
 
 // Every call of a slow function succeeds in the end, and some workers always stay free.
-func TestGateLeavesWorkersFreeOfSlowFunction(t *testing.T) {
+func TestLimiterLeavesWorkersFreeOfSlowFunction(t *testing.T) {
 	for _, took := range []time.Duration{30 * time.Second, DefaultCallTimeout - 10*time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			const slowLimit, xrs = 3 * testLimit, 100
-			g := newGate(testLimit, DefaultCallTimeout)
-			g.slowLimit = slowLimit
+			l := newLimiter(testLimit, DefaultCallTimeout)
+			l.slowLimit = slowLimit
 			var reconciles sync.WaitGroup
 			for range xrs {
 				reconciles.Go(func() {
 					for {
 						start := time.Now()
-						permit, rejected := g.acquire(t.Context())
+						permit, rejected := l.acquire(t.Context())
 						if waited := time.Since(start); waited > maxWait || rejected != nil && !rejected.throttled {
 							t.Errorf("a call occupied a worker for %s, and got the error %v", waited, rejected)
 						}
 						if permit != nil {
 							<-time.After(took)
-							g.release(permit, nil)
+							l.release(permit, nil)
 							return
 						}
 						<-time.After(2 * time.Second)
@@ -423,12 +420,54 @@ func TestGateLeavesWorkersFreeOfSlowFunction(t *testing.T) {
 			}
 			<-time.After(took + 10*time.Second)
 			synctest.Wait()
-			g.mu.Lock()
-			if len(g.inFlight) != slowLimit || g.waiting != 0 {
-				t.Errorf("%s: %d calls are in flight and %d wait, want %d and none", took, len(g.inFlight), g.waiting, slowLimit)
+			l.mu.Lock()
+			if len(l.inFlight) != slowLimit || len(l.waiting) != 0 {
+				t.Errorf("%s: %d calls are in flight and %d wait, want %d and none", took, len(l.inFlight), len(l.waiting), slowLimit)
 			}
-			g.mu.Unlock()
+			l.mu.Unlock()
 			reconciles.Wait()
 		})
 	}
+}
+
+func TestLimiterRejectsNoCallAfterAColdStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
+		p.slowLimit = 3 * testLimit
+		p.call(t, 11*time.Second, nil)
+		p.calls.Wait()
+		p.callN(t, 40, time.Millisecond, nil)
+		p.calls.Wait()
+		p.expect(t, "after all calls", 1+40, 0)
+	})
+}
+
+func TestLimiterFreesWorkersLongBeforeSlowCallsAreOverdue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &limiterDriver{limiter: newLimiter(testLimit, DefaultCallTimeout)}
+		p.call(t, 30*time.Second, nil)
+		p.call(t, 31*time.Second, timeoutError())
+		p.calls.Wait()
+		p.callN(t, 40, DefaultCallTimeout, timeoutError())
+		<-time.After(maxWait)
+		p.expect(t, "when they waited long enough", 2+testLimit, 40-testLimit)
+		p.calls.Wait()
+	})
+}
+
+func TestLimiterDropsACanceledCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &limiterDriver{limiter: newLimiter(1, testDeadline)}
+		p.call(t, time.Second/2, nil)
+		synctest.Wait()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+		defer cancel()
+		if _, rejected := p.acquire(ctx); rejected == nil {
+			t.Error("the canceled call was admitted")
+		}
+		p.calls.Wait()
+		p.call(t, time.Millisecond, nil)
+		p.expect(t, "with no call in flight", 2, 0)
+		p.calls.Wait()
+	})
 }

@@ -1,0 +1,298 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package function
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+)
+
+const (
+	// minOverdueAfter is the time after which a call to a fast function is overdue.
+	minOverdueAfter = time.Second
+	// maxWait limits the wait for a silent function, because a waiting call also occupies a worker.
+	// A function that takes longer to respond is slow.
+	maxWait = 10 * time.Second
+	// recheckInterval is how soon waiting calls notice an overdue call or a change of their priority.
+	recheckInterval = 250 * time.Millisecond
+)
+
+// A limiter decides when the calls to one function start. It keeps a hung or slow function from
+// occupying all workers, and bulk work from delaying a user's change. Every call joins one waiting
+// list, and decide gives the rules by which it leaves.
+//
+// A fixed semaphore would throttle a function that only waits on a network, and XRs whose calls hang
+// could fill it. A limiter for each tenant would not protect the workers from a function that hangs
+// for all of them.
+//
+// It is safe for concurrent use.
+type limiter struct {
+	limit     int           // see ConnectionsConfig.HangingCalls
+	slowLimit int           // see ConnectionsConfig.SlowCalls; set before the first call
+	timeout   time.Duration // of one call
+
+	mu           sync.Mutex  // guards the fields below, and those of the permits
+	waiting      []*permit   // oldest first
+	inFlight     []*permit   // oldest first
+	recheck      *time.Timer // runs while calls wait
+	latency      latency
+	responses    int
+	lastResponse time.Time
+	lastUrgent   time.Time // when the last call that was not bulk ended
+	failing      bool      // the last call got no response
+	// failures holds the error of each XR whose last call got no response.
+	failures map[types.UID]*callError
+}
+
+// A permit represents one call, from its arrival until it ends.
+type permit struct {
+	origin  Origin
+	arrived time.Time
+	bulk    bool
+	verdict verdict
+	decided chan struct{} // closed when the verdict is final
+
+	// These fields are set when the call starts.
+	started     time.Time
+	responses   int // the value of limiter.responses
+	concurrency int // the calls in flight that are not overdue, including this one
+}
+
+type verdict int
+
+const (
+	keepWaiting verdict = iota
+	reject
+	admit
+	admitReserved // beyond the limits, as the only call of its tenant
+	admitProbe    // to find out whether a hung function has recovered
+)
+
+func newLimiter(limit int, timeout time.Duration) *limiter {
+	return &limiter{
+		limit:    limit,
+		timeout:  timeout,
+		latency:  latency{limit: minBulkLimit},
+		failures: map[types.UID]*callError{},
+	}
+}
+
+// acquire blocks until a call is admitted or rejected. The caller must release the permit.
+func (l *limiter) acquire(ctx context.Context) (*permit, *callError) {
+	p := &permit{origin: originFrom(ctx), arrived: time.Now(), decided: make(chan struct{})}
+	l.mu.Lock()
+	l.waiting = append(l.waiting, p)
+	l.dispatchLocked()
+	l.mu.Unlock()
+
+	select {
+	case <-p.decided:
+	case <-ctx.Done():
+		l.mu.Lock()
+		l.waiting = without(l.waiting, p)
+		l.mu.Unlock()
+	}
+	if p.started.IsZero() {
+		return nil, l.rejection(p.origin)
+	}
+	return p, nil
+}
+
+// release returns a permit and records the call's result.
+func (l *limiter) release(p *permit, result *callError) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.inFlight = without(l.inFlight, p)
+	if !p.bulk {
+		l.lastUrgent = time.Now()
+	}
+	took := time.Since(p.started)
+	if result == nil {
+		l.latency.observeSuccess(took, p.concurrency, l.loadLocked().timely+1)
+	}
+	switch {
+	case result == nil || result.responded:
+		l.latency.observeResponse(took)
+		l.responses++
+		l.lastResponse = time.Now()
+		l.failing = false
+		delete(l.failures, p.origin.XR)
+		if len(l.inFlight) == 0 {
+			clear(l.failures) // The function has recovered.
+		}
+	case result.code != codes.Canceled:
+		l.failing = true
+		l.failures[p.origin.XR] = result
+	}
+	l.dispatchLocked()
+}
+
+func without(permits []*permit, p *permit) []*permit {
+	return slices.DeleteFunc(permits, func(other *permit) bool { return other == p })
+}
+
+// dispatchLocked decides on each waiting call, with bulk calls last.
+func (l *limiter) dispatchLocked() {
+	var urgent, bulk []*permit
+	for _, p := range l.waiting {
+		// A bulk call is promoted before its wait could make the reconcile time out.
+		p.bulk = p.origin.isBulk() && time.Since(p.arrived) < l.timeout/2
+		if p.bulk {
+			bulk = append(bulk, p)
+		} else {
+			urgent = append(urgent, p)
+		}
+	}
+	current := l.loadLocked()
+	ahead := 0
+	for _, p := range slices.Concat(urgent, bulk) {
+		p.verdict = l.decide(p, current, ahead)
+		if p.verdict == keepWaiting {
+			ahead++
+			continue
+		}
+		if p.verdict != reject {
+			p.started = time.Now()
+			p.responses = l.responses
+			p.concurrency = current.timely + 1
+			l.inFlight = append(l.inFlight, p)
+			current = l.loadLocked()
+		}
+		l.waiting = without(l.waiting, p)
+		close(p.decided)
+	}
+
+	if l.recheck != nil {
+		l.recheck.Stop()
+	}
+	if len(l.waiting) > 0 {
+		l.recheck = time.AfterFunc(recheckInterval, func() {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.dispatchLocked()
+		})
+	}
+}
+
+// decide returns the verdict on a call, given the number that wait ahead of it. The caller holds mu.
+func (l *limiter) decide(p *permit, current load, ahead int) verdict {
+	waited := time.Since(p.arrived)
+	silence := min(waited, time.Since(l.lastResponse))
+	isNewTenant := !current.tenants.Has(p.origin.Tenant)
+
+	hung := current.overdue >= l.limit
+	// The peak is not decayed here, because an idle period does not make a function faster.
+	saturated := l.slowLimit > 0 && l.latency.peak > maxWait && len(l.inFlight) >= l.slowLimit
+	// A burst could occupy all workers before any call is overdue, so it waits for a response.
+	slowButHealthy := l.latency.expected() >= minOverdueAfter && !l.failing
+	bursting := current.sinceResponse >= l.limit && !slowButHealthy
+
+	// Waiting for the capacity of a hung or slow function would only occupy workers.
+	slow := l.latency.unloaded > maxWait
+	silent := silence >= min(l.latency.overdueAfter(), maxWait)
+	responsive := !hung && !slow && !silent
+
+	switch {
+	case p.bulk && responsive && l.isBusy(current, isNewTenant):
+		return keepWaiting
+	case !hung && !saturated && !bursting:
+		return admit
+	case isNewTenant && current.reserved < l.limit: // The function may hang for only one tenant.
+		return admitReserved
+	case saturated && current.lasting >= l.limit: // Otherwise, the peak may be an outlier.
+		return reject
+	case hung && current.probes == 0:
+		return admitProbe
+	case silence >= maxWait:
+		return reject
+	case !hung || current.served.Has(p.origin.Tenant): // A response is expected.
+		return keepWaiting
+	case ahead < max(1, l.limit/2) && waited < minOverdueAfter: // A few calls wait for the probe.
+		return keepWaiting
+	default:
+		return reject
+	}
+}
+
+// isBusy reports whether another bulk call would only queue in the function, where the operator could
+// not move a user's call ahead of it. The caller holds mu.
+func (l *limiter) isBusy(current load, isNewTenant bool) bool {
+	limit := l.latency.bulkLimit()
+	// A user's call is usually followed by another, so no queue may build up between them. The limit
+	// stays above zero, so bulk work finishes during nonstop edits.
+	urgentInFlight := current.timely > current.bulk
+	if urgentInFlight || time.Since(l.lastUrgent) < l.latency.unloaded {
+		limit /= maxSlowdown
+	}
+	if isNewTenant {
+		// Each tenant counts once, so that none can take all capacity.
+		return min(current.bulk, current.served.Len()) >= max(limit, minBulkLimit)
+	}
+	return current.bulk >= limit
+}
+
+// A load counts the calls in flight.
+type load struct {
+	timely, overdue  int
+	bulk             int // among the timely calls
+	reserved, probes int
+	lasting          int // older than minOverdueAfter
+	sinceResponse    int // started after the last response
+
+	tenants sets.Set[string] // with any call
+	served  sets.Set[string] // with a timely call that is not a probe
+}
+
+func (l *limiter) loadLocked() load {
+	current := load{tenants: sets.New[string](), served: sets.New[string]()}
+	overdueAfter := l.latency.overdueAfter()
+	count := func(n *int, matches bool) {
+		if matches {
+			*n++
+		}
+	}
+	for _, p := range l.inFlight {
+		age := time.Since(p.started)
+		timely := age < overdueAfter
+		count(&current.timely, timely)
+		count(&current.overdue, !timely)
+		count(&current.bulk, timely && p.bulk)
+		count(&current.reserved, p.verdict == admitReserved)
+		count(&current.probes, p.verdict == admitProbe)
+		count(&current.lasting, age >= minOverdueAfter)
+		count(&current.sinceResponse, p.responses == l.responses)
+		current.tenants.Insert(p.origin.Tenant)
+		if timely && p.verdict != admitProbe {
+			current.served.Insert(p.origin.Tenant)
+		}
+	}
+	return current
+}
+
+func (l *limiter) forget(xr types.UID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.failures, xr)
+}
+
+// rejection returns the error for a call that was not sent. If the XR's own last call failed, it
+// repeats that error, so that the XR's status does not alternate between the two.
+func (l *limiter) rejection(origin Origin) *callError {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if last, ok := l.failures[origin.XR]; ok {
+		return &callError{code: last.code, cause: last.cause}
+	}
+	return &callError{
+		code:      codes.Unavailable,
+		cause:     "the call was not sent, because too many calls for other XRs are waiting for a response",
+		throttled: !l.failing, // until a call fails, the function may only be slow
+	}
+}
