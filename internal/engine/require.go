@@ -96,7 +96,7 @@ func (r *Reconcile) Scope(ctx context.Context, gvk schema.GroupVersionKind) (nam
 }
 
 // mayRequire evaluates the kind's requirableFrom policy. References declared in a Composition are
-// trusted. All others, including connection Secrets, may be controlled by the XR's author.
+// trusted. All others may be controlled by the XR's author.
 func (e *Engine) mayRequire(xr types.NamespacedName, r dependency.Requirement) bool {
 	isDeclared := r.From == dependency.Bootstrap || r.From == dependency.Credential || r.From == dependency.Schema
 	return xr.Namespace == "" || r.Reference.Namespace == xr.Namespace || isDeclared ||
@@ -110,16 +110,12 @@ func (e *Engine) authorize(xr types.NamespacedName, r dependency.Requirement) er
 		return nil
 	}
 	origin := "by default"
-	remedy := "declare the requirement in the Composition"
 	if policy := e.watches.Policies().Of(r.Reference.GVK.GroupKind()); policy.Name != "" {
 		origin = fmt.Sprintf("by WatchPolicy %q", policy.Name)
 	}
-	if r.From == dependency.Connection {
-		remedy = "write the connection Secret to the XR's namespace"
-	}
 	return store.NewForbidden("cannot require %s: %s, functions of a namespaced XR can require objects of %s in that namespace only; "+
-		"%s or, only if all tenants may read all such objects, set requirableFrom: Cluster in a WatchPolicy",
-		r.Reference, origin, kindText(r.Reference.GVK), remedy)
+		"declare the requirement in the Composition or, only if all tenants may read all such objects, set requirableFrom: Cluster in a WatchPolicy",
+		r.Reference, origin, kindText(r.Reference.GVK))
 }
 
 // ValidateCaches returns an error wrapping apierror.ErrStaleCache if the XR's reconcile in progress may have

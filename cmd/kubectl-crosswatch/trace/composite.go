@@ -49,7 +49,7 @@ func (b *builder) childReferences(n *node) []queryv1alpha1.ObjectReference {
 		if s.APIVersion == "" || s.Kind == "" || s.Name == "" {
 			continue
 		}
-		ref := queryv1alpha1.ObjectReference{APIVersion: s.APIVersion, Kind: s.Kind, Namespace: cmp.Or(s.Namespace, namespace), Name: s.Name}
+		ref := queryv1alpha1.ObjectReference{APIVersion: s.APIVersion, Kind: s.Kind, Namespace: cmp.Or(namespace, s.Namespace), Name: s.Name}
 		if c, err := b.reader.collectionOf(ref.GroupVersionKind(), ref.Namespace); err == nil {
 			ref.Namespace = c.namespace
 		}

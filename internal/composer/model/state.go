@@ -71,13 +71,6 @@ type Observation struct {
 	Unmoved string
 }
 
-// ConnectionSecretRef returns the Secret that the resource writes its connection details to. A
-// writeConnectionSecretToRef field of another type is not a Secret reference.
-func (o *Observation) ConnectionSecretRef() (secret types.NamespacedName, ok bool) {
-	ref, _, _ := unstructured.NestedStringMap(o.Object.Object, "spec", "writeConnectionSecretToRef")
-	return types.NamespacedName{Namespace: cmp.Or(ref["namespace"], o.Ref.Namespace), Name: ref["name"]}, ref["name"] != ""
-}
-
 // ResourceRefs returns the XR's valid references. Users can edit them, and one without a name would
 // match every object, so incomplete references are dropped.
 func (s *State) ResourceRefs() []dependency.Reference {

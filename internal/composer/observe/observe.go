@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // Resources returns the objects that the pipeline receives. rediscovered is that of the previous attempt, if
@@ -226,7 +227,7 @@ func (o *observer) requestFor(ref dependency.Reference, resource schema.GroupVer
 
 // observeDetails reads the connection Secret of a resource, if it has one.
 func (o *observer) observeDetails(ctx context.Context, found *model.Observation) (err error) {
-	secret, ok := found.ConnectionSecretRef()
+	secret, ok := protection.ConnectionSecret(found.Object)
 	if !ok {
 		return nil
 	}

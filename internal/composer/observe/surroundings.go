@@ -160,7 +160,7 @@ func (s *surveyor) childRefs(obj *unstructured.Unstructured) []dependency.Refere
 	if !model.IsComposite(obj) {
 		return refs
 	}
-	if secret := xr.Of(obj).ConnectionSecretRef(); secret.Namespace != "" {
+	if secret := xr.Of(obj).ConnectionSecretRef(); secret.Namespace != "" && obj.GetNamespace() == "" {
 		refs = append(refs, model.SecretRef(secret))
 	}
 	// The garbage collector also deletes the objects whose references the XR has lost.

@@ -22,9 +22,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-const secretsPolicyFix = "To lift the restriction for all tenants, " +
-	"install a WatchPolicy with \"kinds: [{kind: Secret}]\" and \"requirableFrom: Cluster\", and pass --ignore=" + string(checkSecrets) + "."
-
 var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
 
 // composite is the part of an XR that stays in memory while its resources are listed.
@@ -77,11 +74,6 @@ func (c *checker) inspectComposedObject(u *unstructured.Unstructured, parent *co
 		c.add(Blocker, checkComposed, describe(u),
 			"These composed resources have no controller, so their XRs could stop until an administrator approves the adoption.",
 			"Let Crossplane reconcile the XRs, or annotate their XRDs with "+v1.AnnotationApproveRestore+" during the migration.")
-	}
-	if namespace := stringAt(u.Object, "spec", "writeConnectionSecretToRef", "namespace"); namespace != "" && parent.namespace != "" && namespace != parent.namespace {
-		c.add(Blocker, checkSecrets, parent.object,
-			fmt.Sprintf("A composed %s writes its connection Secret outside the XR's namespace, where Crosswatch refuses to read it.", u.GetKind()),
-			"Write the Secret to the XR's namespace. "+secretsPolicyFix)
 	}
 	if u.GroupVersionKind().Group == rbacv1.GroupName {
 		c.inspectComposedRole(u)

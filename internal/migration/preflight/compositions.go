@@ -20,7 +20,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-const requiredSecretFix = "Declare the Secret in the step's requirements or credentials, which are exempt. " + secretsPolicyFix
+const requiredSecretFix = "Declare the Secret in the step's requirements or credentials, which are exempt. To lift the restriction for all tenants, " +
+	"install a WatchPolicy with \"kinds: [{kind: Secret}]\" and \"requirableFrom: Cluster\", and pass --ignore=" + string(checkSecrets) + "."
 
 // templateRequiresSecret matches a JSON-encoded Go template or KCL program in which the kind Secret
 // follows the start of a request for resources.
