@@ -16,6 +16,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // CatchUp makes sure that later reads of the XR's references reflect every change that was made
@@ -123,9 +124,7 @@ func (c *Controller) cached(key types.NamespacedName) *unstructured.Unstructured
 
 // parentOf returns the controller and key of the XR or claim that writes the object's spec, or nil.
 func (e *Engine) parentOf(obj *unstructured.Unstructured) (*Controller, types.NamespacedName) {
-	ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", "claimRef")
-	kind := schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]).GroupKind()
-	key := types.NamespacedName{Namespace: ref["namespace"], Name: ref["name"]}
+	kind, key := xr.New(obj, true).ClaimRef()
 	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
 		kind = schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()
 		key = types.NamespacedName{Namespace: obj.GetNamespace(), Name: owner.Name}

@@ -16,6 +16,9 @@ import (
 // ClaimRef returns the claim that a LegacyCluster XR is bound to, or zero values. It omits the
 // version, because a binding outlasts a change of the XRD's referenceable version.
 func (x XR) ClaimRef() (schema.GroupKind, types.NamespacedName) {
+	if x.GetNamespace() != "" { // Its tenant could name a claim in any namespace.
+		return schema.GroupKind{}, types.NamespacedName{}
+	}
 	ref, _ := nestedValue(x.Object, x.machinery("claimRef")...).(map[string]any)
 	return schema.FromAPIVersionAndKind(nestedString(ref, "apiVersion"), nestedString(ref, "kind")).GroupKind(),
 		types.NamespacedName{Namespace: nestedString(ref, "namespace"), Name: nestedString(ref, "name")}

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"maps"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -163,5 +164,11 @@ func (x XR) connectionSecretFields() types.NamespacedName {
 // Of is like New for an object whose XRD is unknown. It recognizes a LegacyCluster XR by the location of its fields.
 func Of(obj *unstructured.Unstructured) XR {
 	_, modern, _ := unstructured.NestedFieldNoCopy(obj.Object, "spec", "crossplane")
-	return New(obj, !modern)
+	if !modern {
+		return New(obj, true)
+	}
+	// If the schema preserves unknown fields, a tenant can set spec.crossplane through the claim.
+	_, claim := New(obj, true).ClaimRef()
+	isBound := claim.Name != "" && metav1.GetControllerOfNoCopy(obj) == nil
+	return New(obj, isBound)
 }

@@ -35,7 +35,7 @@ func ParentRef(obj *unstructured.Unstructured) dependency.Reference {
 	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
 		return dependency.Reference{GVK: schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), Namespace: obj.GetNamespace(), Name: owner.Name}
 	}
-	return ReferenceIn(obj, "claimRef")
+	return ClaimOf(obj)
 }
 
 // UsageObject returns the object in a Usage's spec.by or spec.of. Its name is empty if there is none.

@@ -20,13 +20,22 @@ func IsComposite(obj *unstructured.Unstructured) bool {
 
 // BoundXR returns the XR that a claim names, or false for any other object.
 func BoundXR(obj *unstructured.Unstructured) (dependency.Reference, bool) {
-	ref := ReferenceIn(obj, "resourceRef")
+	ref := referenceIn(obj, "resourceRef")
 	ref.Namespace = ""
 	return ref, ref.Name != "" && obj.GetNamespace() != "" && ref.GVK.Group == obj.GroupVersionKind().Group
 }
 
-// ReferenceIn returns the reference in a field of the spec, or the zero value.
-func ReferenceIn(obj *unstructured.Unstructured, field string) dependency.Reference {
+// ClaimOf returns the claim that an XR names, or the zero value. A namespaced object has no claim,
+// and its tenant could name one in any namespace.
+func ClaimOf(obj *unstructured.Unstructured) dependency.Reference {
+	if obj.GetNamespace() != "" {
+		return dependency.Reference{}
+	}
+	return referenceIn(obj, "claimRef")
+}
+
+// referenceIn returns the reference in a field of the spec, or the zero value.
+func referenceIn(obj *unstructured.Unstructured, field string) dependency.Reference {
 	ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", field)
 	return dependency.Reference{GVK: schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]), Namespace: ref["namespace"], Name: ref["name"]}
 }
@@ -53,5 +62,5 @@ func StoredRefs(obj *unstructured.Unstructured) []dependency.Reference {
 
 // Owns reports whether a child that the parent references is deleted with it.
 func Owns(parent, child *unstructured.Unstructured) bool {
-	return metav1.IsControlledBy(child, parent) || IdentityOf(ReferenceIn(child, "claimRef")) == IdentityOf(ReferenceTo(parent))
+	return metav1.IsControlledBy(child, parent) || IdentityOf(ClaimOf(child)) == IdentityOf(ReferenceTo(parent))
 }

@@ -104,7 +104,7 @@ func (s *State) IsForeign(object *unstructured.Unstructured) bool {
 	}
 	// A claim has the API group of its XR, which excludes the claimRef of a PersistentVolume.
 	kind, claim := xr.New(object, true).ClaimRef()
-	if object.GetNamespace() != "" || kind.Group == "" || kind.Group != object.GroupVersionKind().Group {
+	if kind.Group == "" || kind.Group != object.GroupVersionKind().Group {
 		return false
 	}
 	// Compositions can copy the XR's claimRef to a nested XR.

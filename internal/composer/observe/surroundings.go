@@ -316,11 +316,10 @@ func (s *surveyor) checkAncestors(ctx context.Context) error {
 	return nil
 }
 
-// mayBeParent keeps a tenant's references from probing other kinds and namespaces. It needs no XRD for a
+// mayBeParent keeps a tenant's references from probing other kinds. It needs no XRD for a
 // composed child, because the parent's may be gone too.
 func (s *surveyor) mayBeParent(ref dependency.Reference, child *unstructured.Unstructured) bool {
-	inScope := child.GetNamespace() == "" || child.GetNamespace() == ref.Namespace
-	if !model.IsCustom(ref) || !inScope {
+	if !model.IsCustom(ref) {
 		return false
 	}
 	return xr.Of(child).IsComposed() || s.out.Definitions.Defines(ref.GVK.GroupKind())

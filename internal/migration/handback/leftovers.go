@@ -104,7 +104,7 @@ func newForest(objects []object) forest {
 	for _, o := range objects {
 		if owner := metav1.GetControllerOf(o); owner != nil {
 			f[owner.UID] = append(f[owner.UID], o)
-		} else if claim := model.ReferenceIn(o.Unstructured, "claimRef"); claim.Name != "" {
+		} else if claim := model.ClaimOf(o.Unstructured); claim.Name != "" {
 			f[model.IdentityOf(claim)] = append(f[model.IdentityOf(claim)], o)
 		}
 	}
