@@ -262,15 +262,39 @@ func TestComposePreservesExistingNames(t *testing.T) {
 	mustCompose(t, f)
 	f.writes()
 
-	renamed := thing("two", object{"size": "large"})
-	renamed["metadata"].(object)["namespace"] = "elsewhere"
-	f.desires("make", map[string]object{"a": renamed})
+	f.desires("make", map[string]object{"a": inNamespace(thing("two", object{"size": "large"}))})
 	out := mustCompose(t, f)
 	if diff := cmp.Diff([]string{"apply things/one"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
 	if len(out.Results) != 1 || out.Results[0].Reason != identity.ReasonRenameIgnored {
 		t.Errorf("results %+v", out.Results)
+	}
+}
+
+func TestComposeRefusesAnotherNamespace(t *testing.T) {
+	f := newFixture(t, v1.ScopeCluster, "make")
+	f.desires("make", map[string]object{"a": inNamespace(thing("one", object{})), "old": inNamespace(thing("old", object{}))})
+	mustCompose(t, f)
+	f.writes()
+
+	moved := thing("one", object{"size": "large"})
+	moved["metadata"].(object)["namespace"] = "elsewhere"
+	f.desires("make", map[string]object{"a": moved, "new": inNamespace(thing("new", object{}))})
+	_, err := f.compose(t)
+	if err == nil {
+		t.Fatal("want an error for the namespace")
+	}
+	contains(t, err.Error(), `"elsewhere"`)
+	if got := f.writes(); len(got) > 0 {
+		t.Errorf("the refusing XR wrote %q", got)
+	}
+
+	t.Log("A resource that names no namespace keeps that of its object")
+	f.desires("make", map[string]object{"a": thing("one", object{"size": "large"}), "old": thing("old", object{})})
+	mustCompose(t, f)
+	if diff := cmp.Diff([]string{"apply things/one"}, f.writes()); diff != "" {
+		t.Errorf("writes (-want +got):\n%s", diff)
 	}
 }
 

@@ -95,8 +95,9 @@ func (e *executor) apply(ctx context.Context) error {
 		if t.err == nil {
 			t.err = res.Conflict
 		}
+		t.deferred = res.OtherNamespace != ""
 		tasks[res] = t
-		if t.err == nil && res.SameAs == nil {
+		if t.err == nil && res.SameAs == nil && !t.deferred {
 			stage := e.stageOf(t)
 			stages[stage] = append(stages[stage], t)
 		}

@@ -19,7 +19,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// ErrRefused means that the pipeline changes the address of a protected managed resource.
+// ErrRefused means that the pipeline changes the address of a protected managed resource, or the
+// namespace of an existing object.
 var ErrRefused = errors.New("until then, the XR applies and deletes nothing")
 
 // Refuse returns the error that stops an XR, or nil if all refusals are nil. It wraps ErrRefused.

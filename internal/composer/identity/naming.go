@@ -44,6 +44,7 @@ type Naming struct {
 
 // NewNaming returns a Naming that follows the moves of a Composition.
 func NewNaming(state *model.State, moves xr.Moves) *Naming {
+	state.UnobservedNamespaces = map[string]string{}
 	n := &Naming{state: state, mover: mover{moves: moves, trials: map[model.Identity]string{}, tried: sets.New[trial]()}}
 	n.propose()
 	return n
@@ -66,6 +67,9 @@ func (n *Naming) Observed() (*fnv1.State, error) {
 
 // Accept receives the result of a run. It returns false if it needs another, and otherwise the pipeline's error.
 func (n *Naming) Accept(desired *fnv1.State, failure error) (done bool, err error) {
+	if failure == nil {
+		n.recordNamespaces(desired.GetResources())
+	}
 	for ran := n.view; ; {
 		if done, err := n.accept(desired.GetResources(), failure); done {
 			return true, err

@@ -137,6 +137,7 @@ func (d *renderer) renderOne(name string, object *unstructured.Unstructured, obs
 		return nil, errors.New("it has no apiVersion or no kind")
 	}
 	requested := object.GetName()
+	requestedNamespace := object.GetNamespace()
 	if err := d.setName(object, name, observed); err != nil {
 		return nil, err
 	}
@@ -144,7 +145,7 @@ func (d *renderer) renderOne(name string, object *unstructured.Unstructured, obs
 	if err := d.setMetadata(object, name); err != nil {
 		return nil, err
 	}
-	return &model.Resource{
+	res := &model.Resource{
 		Name: name,
 		Ref: dependency.Reference{
 			GVK: object.GroupVersionKind(), Namespace: object.GetNamespace(), Name: object.GetName(),
@@ -153,7 +154,9 @@ func (d *renderer) renderOne(name string, object *unstructured.Unstructured, obs
 		Generated: requested == "",
 		Requested: requested,
 		Ready:     d.Desired[name].GetReady() == fnv1.Ready_READY_TRUE,
-	}, nil
+	}
+	res.OtherNamespace = d.otherNamespace(res, requestedNamespace)
+	return res, nil
 }
 
 // desiredRef returns the reference of a desired object. Its name may be empty.

@@ -101,7 +101,7 @@ func HasName(o *model.Observation, name string) bool {
 }
 
 // byAnyName is like byName, but also indexes objects under their shared names. An object that has
-// such a name as its own takes precedence.
+// such a name as its own takes precedence. It leaves out the names that several namespaces contest.
 func byAnyName(s *model.State) map[string]*model.Observation {
 	out := byName(s)
 	for _, o := range s.Composed {
@@ -111,6 +111,7 @@ func byAnyName(s *model.State) map[string]*model.Observation {
 			}
 		}
 	}
+	dropContested(s, out)
 	return out
 }
 

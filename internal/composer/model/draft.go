@@ -36,6 +36,9 @@ type Resource struct {
 	Generated bool
 	// Requested is the metadata.name that the pipeline returned.
 	Requested string
+	// OtherNamespace is the namespace that the pipeline desires, if the resource's existing object is
+	// not in it. The resource must then not be applied.
+	OtherNamespace string
 }
 
 // Status is the desired status of an XR.

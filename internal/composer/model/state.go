@@ -41,6 +41,9 @@ type State struct {
 	Unproven []*Observation
 	// ConnectionSecret is the XR's own connection Secret, or zero.
 	ConnectionSecret Observation
+	// UnobservedNamespaces has, by resource name, the namespace that the pipeline desired in its last
+	// run that did not observe the resource. An identity.Naming sets it.
+	UnobservedNamespaces map[string]string
 }
 
 // An Observation is a composed resource that exists.

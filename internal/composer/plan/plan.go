@@ -45,7 +45,7 @@ type planner struct {
 }
 
 // Make returns the plan of an XR whose pipeline has completed. It fails if applying the desired state could
-// duplicate a resource, exceed a limit, or change the address of a protected resource.
+// duplicate a resource, exceed a limit, write to the wrong namespace, or change the address of a protected resource.
 //
 // A plan with Needs or Irreversible has no writes. The caller must supply the Surroundings or the
 // Verification, and call Make again.
@@ -58,6 +58,10 @@ func Make(in Input) (model.Plan, error) {
 		return model.Plan{Memory: in.Memory}, fmt.Errorf("the XR would have more than %d composed resources: split it into nested XRs, or raise --max-composed-resources", limit)
 	}
 	p := &planner{Input: in, Match: match, surroundings: cmp.Or(in.Surroundings, &model.Surroundings{})}
+	skipped, err := p.checkNamespaces()
+	if err != nil {
+		return model.Plan{Memory: in.Memory}, err
+	}
 	updates := p.overwrites()
 	checked := p.checkAddresses(updates)
 	if err := guard.Refuse(checked.refusals); err != nil {
@@ -90,7 +94,7 @@ func Make(in Input) (model.Plan, error) {
 		Secret:          p.connectionSecret(),
 		EndsTeardown:    ends,
 		EndsReselection: p.endsReselection(deletions),
-		Warnings:        p.Redacted(slices.Concat(checked.warnings, p.warnings())),
+		Warnings:        p.Redacted(slices.Concat(skipped, checked.warnings, p.warnings())),
 	}
 	plan.Dependencies = p.dependencies(plan.Secret)
 	plan.Wake = p.wait.wake

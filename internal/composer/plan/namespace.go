@@ -1,0 +1,34 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"fmt"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
+)
+
+// checkNamespaces stops the XR if it would write a resource outside the namespace that the pipeline
+// desires, where another tenant may read it. A teardown must go on, so it only skips that apply.
+func (p *planner) checkNamespaces() (warnings []pipeline.Result, _ error) {
+	var refusals []error
+	for _, res := range p.Apply {
+		if res.OtherNamespace == "" {
+			continue
+		}
+		mismatch := fmt.Sprintf("resource %q: the pipeline desires namespace %q, but the resource matches the existing %s", res.Name, res.OtherNamespace, res.Ref)
+		if p.Job.XR.IsDeleting() {
+			warnings = append(warnings, pipeline.Warningf(identity.ReasonRenameIgnored, "%s, so the teardown skips its update", mismatch))
+			continue
+		}
+		message := fmt.Sprintf("%s: revert the change to the namespace or to the resource names in that object's annotations, "+
+			"or delete the object and its data with `kubectl delete %s`", mismatch, model.KubectlTarget(res.Ref))
+		refusals = append(refusals, redact.SafeError(p.Desired.Pipeline.Secrets.TextExcept(message, p.PublicNames()...)))
+	}
+	return warnings, guard.Refuse(refusals)
+}
