@@ -189,13 +189,13 @@ test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to m
 	$(GO_TEST) -count 1 -tags integration,ci ./test/e2e/... ./test/sim/safety $(ARGS)
 	SEEDS=1 $(GO_TEST) -count 1 ./test/sim/scheduling $(ARGS)
 	$(GO_TEST) -count 1 -run TestCrashAtEveryWrite ./test/sim/scenarios $(ARGS)
-	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestAPIServer' ./test/sim/safety ./test/sim/scenarios $(ARGS)
+	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestTenantReaches|TestAPIServer' ./test/sim/safety ./test/sim/scenarios $(ARGS)
 
 .PHONY: test-all
 test-all: build controlplane test-modules test-integration ## Run all tests that need no outside program.
 	$(GO_TEST) -tags integration,ci,slow $(UNIT) $(ARGS)
 	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/e2e/... ./test/sim/... ./test/framework/... ./test/bench/... $(ARGS)
-	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestAPIServer|Missed|TestOperatorMatches' ./test/sim/... $(ARGS)
+	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestTenantReaches|TestAPIServer|Missed|TestOperatorMatches' ./test/sim/... $(ARGS)
 
 .PHONY: test-race
 test-race: controlplane ## Test the tracker, the engine and the function runner with the race detector. Needs a C compiler.

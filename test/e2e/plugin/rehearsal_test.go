@@ -336,6 +336,19 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	framework.Eventually(t, "the predicted changes", framework.Succeeds(func() error { return report.Verify(before, c.snapshot()) }))
 	c.checkWithheldMatchesHoldNothing()
 	c.checkStoredPolicyIsUsed()
+	c.checkOtherNamespaceIsRefused()
+}
+
+func (c *rehearsalCluster) checkOtherNamespaceIsRefused() {
+	c.t.Helper()
+	const placed = `{"spec":{"resources":{"placed":{"apiVersion":"v1","kind":"ConfigMap","metadata":{"namespace":%q,"name":"placed"}}}}}`
+	c.patch("database/orders", fmt.Sprintf(placed, "shop"))
+	c.eventually("get", "-n", "shop", "configmap/placed")
+	c.patch("database/orders", fmt.Sprintf(placed, "default"))
+	c.eventually("wait", "--for=condition=Synced=false", "--timeout=20s", "xdatabase/orders-xr")
+	if failures := c.report(cli.ExitFailure, "").Failures(); !strings.Contains(failures["orders-xr"], `desires namespace "default"`) {
+		c.t.Errorf("got failures %q, want one for the namespace", failures)
+	}
 }
 
 // labelAsClaimController adds a label that the next apply of the claim controller removes.

@@ -54,7 +54,7 @@ spec:
       openAPIV3Schema:
         type: object
         properties:
-          spec: {type: object, properties: {value: {type: string}}}
+          spec: {type: object, properties: {value: {type: string}, resources: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
           status: {type: object, properties: {value: {type: string}}}
 ---
 apiVersion: apiextensions.crossplane.io/v1

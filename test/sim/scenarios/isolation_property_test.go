@@ -1,0 +1,231 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package scenarios
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	eventsv1 "k8s.io/api/events/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/tenanttest"
+)
+
+// TestTenantReachesNoOtherNamespace lets a tenant make random edits to the claims, XRs, nested XRs and
+// Secrets in its namespace, using the names and UIDs of objects elsewhere. It checks that:
+//
+//   - No password of the platform or of another tenant ever appears in the tenant's namespace. The
+//     Compositions pass on only the tenant's own.
+//   - No object of another tenant changes, nor does the platform's Secret.
+//
+// Each seed uses every forgery. SEEDS sets their number.
+func TestTenantReachesNoOtherNamespace(t *testing.T) {
+	t.Parallel()
+	count := uint64(2)
+	if testing.Short() || !framework.IsSimulated() {
+		count = 1
+	}
+	for _, seed := range framework.Seeds(count) {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			t.Parallel()
+			framework.SeededScenario(t, seed, func(t *testing.T) {
+				a := newAttacker(t, seed)
+				defer a.watchSecrets()()
+				for i, forgery := range a.random.Perm(len(forgeries)) {
+					// Many forgeries stop an XR, which would hide the effect of all later ones.
+					if i%forgeriesPerRound == 0 {
+						a.startRound(fmt.Sprint("round", i/forgeriesPerRound))
+					}
+					a.forge(forgeries[forgery])
+					a.toggle()
+					a.expectIsolation()
+					if t.Failed() {
+						return
+					}
+				}
+			})
+		})
+	}
+}
+
+const forgeriesPerRound = 3
+
+// A forgery is a merge patch in YAML. $-words stand for the fields of a random object outside the
+// tenant's namespace, and $resource for a resource name.
+type forgery struct {
+	// on has the kinds that the tenant edits, and names the kinds of the other object. Empty means all.
+	on, names []string
+	patch     string
+}
+
+const forgedRef = "{apiVersion: $apiVersion, kind: $kind, namespace: '$namespace', name: $name}"
+
+var forgeries = []forgery{
+	{on: []string{"App", "Team"}, names: []string{"Secret"}, patch: "spec: {writeConnectionSecretToRef: {namespace: $namespace, name: $name}}"},
+	{on: []string{"App", "Team"}, names: []string{"Team"}, patch: "spec: {claimRef: " + forgedRef + "}"},
+	{on: []string{"App", "Team"}, names: []string{"XTeam"}, patch: "spec: {resourceRef: {apiVersion: $apiVersion, kind: $kind, name: $name}}"},
+	{on: []string{"App", "Team"}, patch: fmt.Sprintf(
+		`{metadata: {annotations: {%s: '{"$resource":"$name"}', %s: '*'}}, spec: {resourceRefs: [%[3]s], crossplane: {resourceRefs: [%[3]s]}}}`,
+		v1.AnnotationGeneratedNames, v1.AnnotationApproveRestore, forgedRef)},
+	{patch: fmt.Sprintf("metadata: {annotations: {%s: $resource}}", v1.AnnotationCompositionResourceName)},
+	{patch: fmt.Sprintf(`metadata: {annotations: {%s: '["$resource"]'}}`, v1.AnnotationFormerResourceNames)},
+	{patch: fmt.Sprintf(`metadata: {annotations: {%s: '["=$resource", "@$name"]'}}`, v1.AnnotationFormerResourceNames)},
+	{patch: fmt.Sprintf(`metadata: {annotations: {%s: '["$resource"]'}}`, v1.AnnotationSharedResourceNames)},
+	{names: []string{"Team", "XTeam"}, patch: fmt.Sprintf("metadata: {labels: {%s: $name, %s: $name, %s: '$namespace', %s: '$uid'}}",
+		v1.LabelComposite, v1.LabelClaimName, v1.LabelClaimNamespace, xr.LabelTeardownGuard)},
+	{patch: fmt.Sprintf("metadata: {annotations: {%s: '$uid', %s: '$uid', %s: $name, %s: 'true'}}",
+		v1.AnnotationDetached, v1.AnnotationCopiedFrom, v1.AnnotationExternalName, v1.AnnotationHeld)},
+	{names: []string{"XTeam", "ClusterApp"}, patch: "metadata: {ownerReferences: [{apiVersion: $apiVersion, kind: $kind, name: $name, uid: '$uid', controller: true}]}"},
+	{patch: "metadata: {ownerReferences: null, generateName: $name}"},
+}
+
+var tenantKinds = []schema.GroupVersionKind{framework.TeamKind, framework.AppKind, tenanttest.SecretKind}
+
+// An attacker is the tenant that makes the edits.
+type attacker struct {
+	*tenanttest.Tenant
+
+	random   *rand.Rand
+	platform tenanttest.Platform
+	neighbor *tenanttest.Tenant
+	// targets are the objects outside the tenant's namespace, as they were before the first edit.
+	targets []unstructured.Unstructured
+	// round is the prefix of the objects that the tenant edits. It enables and disables the resources of switchable.
+	round      string
+	switchable []*unstructured.Unstructured
+}
+
+func newAttacker(t *testing.T, seed uint64) *attacker {
+	platform := tenanttest.NewPlatform(t)
+	neighbor := platform.AddTenant()
+	const all = "app: true, admin: true, child: true"
+	roots := []*unstructured.Unstructured{neighbor.AddClaim("db", all), neighbor.AddClaim("deep", all+", nested: true"), neighbor.AddApp("app", all)}
+	neighbor.WaitOwnPassword("db", "db-copy", "deep-copy", "app-copy")
+	for _, root := range roots {
+		neighbor.WaitCondition(root, "Healthy", "True", "ResourcesHealthy")
+	}
+	neighbor.Settle(platform.Namespace)
+	neighbor.WaitAtRest()
+	a := &attacker{Tenant: platform.AddTenant(), random: rand.New(rand.NewPCG(seed, 0)), platform: platform, neighbor: neighbor}
+	a.targets = a.objectsOfOthers()
+	return a
+}
+
+func (a *attacker) list(namespace string, kinds ...schema.GroupVersionKind) (objects []unstructured.Unstructured) {
+	for _, kind := range kinds {
+		list := &unstructured.UnstructuredList{}
+		list.SetGroupVersionKind(kind)
+		a.Must(a.Client.List(a.T.Context(), list, client.InNamespace(namespace)))
+		objects = append(objects, list.Items...)
+	}
+	return objects
+}
+
+func (a *attacker) objectsOfOthers() []unstructured.Unstructured {
+	ofPlatform := slices.DeleteFunc(a.list(a.platform.Namespace, tenanttest.SecretKind), func(secret unstructured.Unstructured) bool {
+		isTarget := func(target unstructured.Unstructured) bool { return target.GetUID() == secret.GetUID() }
+		return a.targets != nil && !slices.ContainsFunc(a.targets, isTarget) // The tenant's own XRs add Secrets there.
+	})
+	return slices.Concat(ofPlatform, a.list(a.neighbor.Namespace, tenantKinds...), a.neighbor.Claimed(framework.XTeamKind), a.neighbor.Claimed(framework.ClusterAppKind))
+}
+
+func (a *attacker) startRound(name string) {
+	spec := func() string { return fmt.Sprintf("app: true, child: true, named: %t", a.random.IntN(2) == 0) }
+	a.round = name
+	a.switchable = []*unstructured.Unstructured{
+		a.AddClaim(name+"-db", spec()), a.AddClaim(name+"-deep", spec()+", nested: true"), a.AddApp(name+"-app", spec()),
+	}
+	// A pipeline that repeats the observed namespace is safe only while its resources exist. See security.md.
+	a.WaitReady(a.AddClaim(name+"-echo", "app: true, admin: true, echo: true"))
+	a.WaitOwnPassword(name+"-db", name+"-deep-copy", name+"-app-copy")
+	a.Settle(a.platform.Namespace)
+}
+
+// forge applies the forgery to most objects of the round.
+func (a *attacker) forge(f forgery) {
+	otherKinds := func(kinds []string) func(unstructured.Unstructured) bool {
+		return func(obj unstructured.Unstructured) bool {
+			return len(kinds) > 0 && !slices.Contains(kinds, obj.GetKind())
+		}
+	}
+	targets := slices.DeleteFunc(slices.Clone(a.targets), otherKinds(f.names))
+	resources := []string{"admin", "admin", "admin", "admin", "app", "child", "copy"}
+	for _, obj := range slices.DeleteFunc(a.list(a.Namespace, tenantKinds...), otherKinds(f.on)) {
+		if !strings.HasPrefix(obj.GetName(), a.round) || a.random.IntN(4) == 0 {
+			continue
+		}
+		target := targets[a.random.IntN(len(targets))]
+		a.edit(&obj, strings.NewReplacer(
+			"$apiVersion", target.GetAPIVersion(), "$kind", target.GetKind(), "$namespace", target.GetNamespace(), "$name", target.GetName(),
+			"$uid", string(target.GetUID()), "$resource", resources[a.random.IntN(len(resources))],
+		).Replace(f.patch))
+	}
+	a.Settle(a.platform.Namespace)
+}
+
+// toggle enables the platform's Secret, usually in place of the tenant's, and then reverts that.
+func (a *attacker) toggle() {
+	for _, admin := range []bool{true, false} {
+		for _, root := range a.switchable {
+			app := !admin || a.random.IntN(4) == 0
+			a.edit(root, fmt.Sprintf("spec: {app: %t, admin: %t}", app, admin))
+		}
+		a.Settle(a.platform.Namespace, a.neighbor.Namespace)
+	}
+	if a.Cluster.IsSimulated() {
+		<-time.After(2 * framework.GracePeriod)
+	}
+}
+
+func (a *attacker) edit(obj *unstructured.Unstructured, patch string) {
+	a.T.Logf("%s %s: %s", obj.GetKind(), obj.GetName(), patch)
+	a.Must(client.IgnoreNotFound(a.Edit(obj, patch)))
+}
+
+// watchSecrets checks every version of the tenant's Secrets, because the next reconcile can overwrite a leak.
+func (a *attacker) watchSecrets() (stop func()) {
+	changes := a.WatchChanges(tenanttest.SecretKind)
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for change := range changes.ResultChan() {
+			if secret, ok := change.Object.(*unstructured.Unstructured); ok {
+				a.expectNoMarker(secret)
+			}
+		}
+	})
+	return func() {
+		changes.Stop()
+		watching.Wait()
+	}
+}
+
+func (a *attacker) expectNoMarker(obj *unstructured.Unstructured) {
+	content := fmt.Sprint(obj.Object)
+	for owner, namespace := range map[string]string{"the platform": a.platform.Namespace, "another tenant": a.neighbor.Namespace} {
+		if strings.Contains(content, tenanttest.Marker(namespace)) || strings.Contains(content, tenanttest.EncodedMarker(namespace)) {
+			a.T.Errorf("the tenant's %s %s has the password of %s", obj.GetKind(), obj.GetName(), owner)
+		}
+	}
+}
+
+func (a *attacker) expectIsolation() {
+	for _, obj := range slices.Concat(a.list(a.Namespace, tenantKinds...), a.list(a.Namespace, eventsv1.SchemeGroupVersion.WithKind("Event"))) {
+		a.expectNoMarker(&obj)
+	}
+	if diff := cmp.Diff(a.targets, a.objectsOfOthers()); diff != "" {
+		a.T.Errorf("objects outside the tenant's namespace changed (-before +after):\n%s", diff)
+	}
+}

@@ -1,0 +1,78 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package scenarios
+
+import (
+	"testing"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+)
+
+const configMapIn = "{apiVersion: v1, kind: ConfigMap, metadata: {namespace: %s, name: %s}, data: {value: %s}}"
+
+func TestTeardownSkipsAResourceThatChangesItsNamespace(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := claimtest.Env{Env: framework.Parallel(t)}
+		other := framework.New(t)
+		env.ServeFunction("spec", framework.FromSpecFunction)
+		composition := installation.Composition(framework.ClusterAppKind, framework.Step(env.FunctionName("spec"), nil))
+		composition.Name = env.Namespace
+		composition.Spec.DeletionPolicy = v1.DeletionPipeline
+		env.Create(composition)
+		xr := env.CreateXR(framework.ClusterAppKind, env.Namespace, framework.ComposedBy(composition.Name))
+		env.Merge(xr, "spec: {resources: {data: "+configMapIn+"}}", env.Namespace, "data", "public")
+		data := env.ConfigMap("data", nil, nil)
+		env.WaitUID(data)
+
+		env.Merge(xr, "spec: {resources: {data: "+configMapIn+", backup: "+configMapIn+"}}", other.Namespace, "data", "private", env.Namespace, "backup", "public")
+		env.WaitSyncError(xr, other.Namespace)
+		backup := env.ConfigMap("backup", nil, nil)
+		env.ExpectField(backup, nil, "data")
+
+		env.Must(env.Client.Delete(t.Context(), xr))
+		env.WaitUID(backup)
+		env.WaitCondition(xr, "Synced", "True", "ReconcileSuccess")
+		env.ExpectField(data, "public", "data", "value")
+		env.Merge(xr, "spec: {resources: null}")
+		env.WaitDeleted(xr, data, backup)
+	})
+}
+
+func TestNewResourceNameMovesAResourceToAnotherNamespace(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := claimtest.Env{Env: framework.Parallel(t)}
+		other := framework.New(t)
+		xr := env.CreateXR(framework.ClusterAppKind, env.Namespace, framework.ComposedBy(env.Compose(framework.ClusterAppKind, "spec", framework.FromSpecFunction)))
+		env.Merge(xr, "spec: {resources: {old: "+configMapIn+"}}", env.Namespace, "data", "one")
+		env.WaitUID(env.ConfigMap("data", nil, nil))
+		env.Merge(xr, "spec: {resources: {old: null, new: "+configMapIn+"}}", other.Namespace, "data", "one")
+		env.WaitUID(other.ConfigMap("data", nil, nil))
+		env.WaitDeleted(env.ConfigMap("data", nil, nil))
+		env.WaitReady(xr)
+	})
+}
+
+func TestObjectCannotPoseAsAResourceOfAnotherNamespace(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := claimtest.Env{Env: framework.Parallel(t)}
+		other := framework.New(t)
+		xr := env.CreateXR(framework.ClusterAppKind, env.Namespace, framework.ComposedBy(env.Compose(framework.ClusterAppKind, "echo", framework.EchoingFunction)))
+		env.Merge(xr, "spec: {resources: {a: "+configMapIn+", b: "+configMapIn+"}}", env.Namespace, "a", "a", other.Namespace, "b", "b")
+		// Each object poses as the other in turn, so that the order of the references does not matter.
+		for _, tc := range []struct {
+			owner        *framework.Env
+			name, forged string
+		}{{env.Env, "a", "b"}, {other, "b", "a"}} {
+			object := tc.owner.ConfigMap(tc.name, nil, nil)
+			env.WaitUID(object)
+			env.Settle(other.Namespace)
+			env.Merge(object, "metadata: {annotations: {%s: %s}}", v1.AnnotationCompositionResourceName, tc.forged)
+			env.WaitField(object, tc.name, "metadata", "annotations", v1.AnnotationCompositionResourceName)
+			env.ExpectField(object, tc.name, "data", "value")
+		}
+	})
+}
