@@ -299,7 +299,8 @@ linters:
           allow: [github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/cmd/crosswatch/app$,
             github.com/crosswatch-io/crosswatch/internal/engine, github.com/crosswatch-io/crosswatch/internal/xr$,
             github.com/crosswatch-io/crosswatch/internal/xr/revision$, github.com/crosswatch-io/crosswatch/examples/scheduler/function/server$,
-            github.com/crosswatch-io/crosswatch/examples/packages/bucket$, github.com/crosswatch-io/crosswatch/test/framework]
+            github.com/crosswatch-io/crosswatch/examples/packages/bucket$, github.com/crosswatch-io/crosswatch/internal/dependency$,
+            github.com/crosswatch-io/crosswatch/internal/kube/apierror$, github.com/crosswatch-io/crosswatch/test/framework]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/, desc: use the operator through package app}]
 
   exclusions:
@@ -308,7 +309,7 @@ linters:
     rules:
       - path: _test\.go$|^test/
         linters: [errchkjson, funlen, gocognit, noctx, prealloc, unparam]
-      - path: ^test/(integration|sim)/ # The linter does not see that the framework calls t.Parallel.
+      - path: ^(test/(integration|sim)|internal/engine)/ # The linter does not see that the framework calls t.Parallel.
         linters: [tparallel]
       - path-except: ^internal/composer/(plan|model|guard|hold|identity)/
         linters: [forbidigo]

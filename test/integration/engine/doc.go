@@ -1,6 +1,6 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package engine tests the watch engine against an API server, with a test reconciler in place of
-// the operator.
+// Package engine has the tests of the watch engine that need a real API server: RBAC, changes to
+// CRDs, aggregated APIs and measurements. The others are in internal/engine.
 package engine

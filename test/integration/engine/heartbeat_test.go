@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr/changefilter"
+	"github.com/crosswatch-io/crosswatch/test/framework/enginetest"
 )
 
 // Sends 150 heartbeats per second, for a second or, if SOAK is set, a minute.
@@ -28,23 +29,23 @@ func TestSoakIgnoredHeartbeatsCauseNoReconciles(t *testing.T) {
 		length = time.Minute
 	}
 	// A transient watch failure on a busy machine must not enqueue XRs.
-	fx := newFixture(t, admin, func(c *engine.Config) { c.FailureTolerance = time.Minute })
-	ns := fx.namespace()
-	c := fx.start("beaten", secrets)
+	fx := enginetest.New(t, admin, func(c *engine.Config) { c.FailureTolerance = time.Minute })
+	ns := fx.Namespace()
+	c := fx.Start("beaten", secrets)
 	nodes, xrs := make([]*unstructured.Unstructured, count), make([]types.NamespacedName, count)
 	for i := range nodes {
-		nodes[i] = fx.create(configMaps, ns, "node-"+strconv.Itoa(i), nil)
-		fx.write(nodes[i], "beat", "none")
+		nodes[i] = fx.Create(configMaps, ns, "node-"+strconv.Itoa(i), nil)
+		fx.Write(nodes[i], "beat", "none")
 		xrs[i] = types.NamespacedName{Namespace: ns, Name: nodes[i].GetName()}
-		fx.require(c, xrs[i], requires(named(configMaps, ns, nodes[i].GetName())))
+		fx.Require(c, xrs[i], requires(named(configMaps, ns, nodes[i].GetName())))
 	}
 	medianLatency := func() time.Duration {
-		fx.flush(c, marker)
+		fx.Flush(c, marker)
 		var took []time.Duration
 		for i := range 20 {
 			start := time.Now()
-			fx.write(nodes[i], "value", strconv.FormatInt(start.UnixNano(), 10))
-			fx.expect(xrs[i])
+			fx.Write(nodes[i], "value", strconv.FormatInt(start.UnixNano(), 10))
+			fx.Expect(xrs[i])
 			took = append(took, time.Since(start))
 		}
 		slices.Sort(took)
@@ -53,18 +54,18 @@ func TestSoakIgnoredHeartbeatsCauseNoReconciles(t *testing.T) {
 	before := medianLatency()
 	changes, err := changefilter.New(nil, []string{".data.beat"})
 	must(t, err)
-	fx.setPolicy(&store.Policy{Mode: store.Projected, CacheBytes: store.DefaultCacheBytes, Changes: changes})
-	fx.expect(xrs...) // the policy change causes a relist
-	fx.waitIdle(c)
+	fx.SetPolicy(&store.Policy{Mode: store.Projected, CacheBytes: store.DefaultCacheBytes, Changes: changes})
+	fx.Expect(xrs...) // the policy change causes a relist
+	fx.WaitIdle(c)
 
 	beats := time.NewTicker(each)
 	defer beats.Stop()
 	sent := 0
 	for until := time.Now().Add(length); time.Now().Before(until); sent++ {
 		<-beats.C
-		fx.write(nodes[sent%count], "beat", strconv.Itoa(sent))
+		fx.Write(nodes[sent%count], "beat", strconv.Itoa(sent))
 	}
-	for _, reconciled := range fx.flush(c, marker) {
+	for _, reconciled := range fx.Flush(c, marker) {
 		t.Errorf("an ignored heartbeat enqueued %s", reconciled)
 	}
 	after := medianLatency()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/test/framework/enginetest"
 )
 
 // Runs 200 cycles, or 1,000 if SOAK is set.
@@ -23,26 +24,26 @@ func TestSoakControllerChurnDoesNotLeak(t *testing.T) {
 	if os.Getenv("SOAK") != "" {
 		cycles = 1000
 	}
-	fx := newFixture(t, admin)
-	absent := kindOf(newCRD("Absent", "Cluster"), "v1")
+	fx := enginetest.New(t, admin)
+	absent := enginetest.KindOf(enginetest.NewCRD("Absent", "Cluster"), "v1")
 	names := 0 // every XRD name is unique
 	cycle := func(i int) {
 		names++
 		name := "xrs-" + strconv.Itoa(names)
-		c := fx.start(name, leases)
+		c := fx.Start(name, leases)
 		fillTracker(c, name)
-		fx.require(c, someXR, requires(named(configMaps, "default", "a")))
+		fx.Require(c, someXR, requires(named(configMaps, "default", "a")))
 		if _, err := c.Begin(someXR).Require(t.Context(), requires(named(absent, "", "a"))); err == nil {
 			t.Fatal("Require succeeded for a kind that does not exist")
 		}
 		if i%2 == 0 {
 			c.Begin(someXR).Forget()
-			fx.engine.Sweep()
-			fx.waitForState(configMaps, "")
+			fx.Engine.Sweep()
+			fx.WaitForState(configMaps, "")
 		}
-		fx.engine.Remove(engine.CompositeID(name))
-		for len(fx.reconciled) > 0 {
-			<-fx.reconciled
+		fx.Engine.Remove(engine.CompositeID(name))
+		for len(fx.Reconciled) > 0 {
+			<-fx.Reconciled
 		}
 	}
 	for i := range 20 {
@@ -52,11 +53,11 @@ func TestSoakControllerChurnDoesNotLeak(t *testing.T) {
 	for i := range cycles {
 		cycle(i)
 	}
-	if got := fx.engine.Watches(); len(got) > 0 {
+	if got := fx.Engine.Watches(); len(got) > 0 {
 		t.Errorf("got watches %v, want none", got)
 	}
 	var after resourceUsage
-	fx.eventually(func() bool {
+	fx.Eventually(func() bool {
 		after = measureUsage()
 		return after.goroutines <= before.goroutines+5
 	}, func() string {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/test/framework/enginetest"
 )
 
 // Prints the memory usage of large Secrets in each cache mode.
@@ -27,18 +28,18 @@ func TestMeasureSecretMemory(t *testing.T) {
 		t.Skip("set MEASURE, or run make bench BENCH=stores")
 	}
 	const count, size = 2000, 50 << 10
-	fx := newFixture(t, admin)
-	ns := fx.createSecrets(count, size)
-	c := fx.start("frugal", configMaps)
-	fx.waitForState(configMaps, watch.Active)
+	fx := enginetest.New(t, admin)
+	ns := createSecrets(fx, count, size)
+	c := fx.Start("frugal", configMaps)
+	fx.WaitForState(configMaps, watch.Active)
 	for _, mode := range []store.Mode{store.OnDemand, store.Projected, store.Full} {
-		fx.engine.SetPolicies(store.NewPolicies([]store.Rule{{Kind: secrets.Kind, Policy: &store.Policy{Mode: mode, CacheBytes: store.DefaultCacheBytes}}}))
-		used, _, took := fx.measureRequire(c, ns)
+		fx.Engine.SetPolicies(store.NewPolicies([]store.Rule{{Kind: secrets.Kind, Policy: &store.Policy{Mode: mode, CacheBytes: store.DefaultCacheBytes}}}))
+		used, _, took := measureRequire(fx, c, ns)
 		name := strings.ToLower(string(mode))
 		fmt.Printf("figure secrets_%s_first_ms=%d ms\nfigure secrets_%s_mb=%.1f MB\n", name, took.Milliseconds(), name, float64(used)/megabyte)
 		c.Begin(types.NamespacedName{Namespace: ns, Name: "xr"}).Forget()
-		fx.engine.Sweep()
-		fx.waitForState(secrets, "")
+		fx.Engine.Sweep()
+		fx.WaitForState(secrets, "")
 	}
 }
 
@@ -48,29 +49,29 @@ func TestMeasureConfigMapMemory(t *testing.T) {
 		t.Skip("set MEASURE, or run make bench BENCH=stores")
 	}
 	const count, size = 100_000, 1 << 10
-	fx := newFixture(t, admin)
-	ns := fx.namespace()
+	fx := enginetest.New(t, admin)
+	ns := fx.Namespace()
 	var all errgroup.Group
 	all.SetLimit(16)
 	for i := range count {
 		all.Go(func() error {
 			text := rand.String(size)
-			return fx.client.Create(t.Context(), &corev1.ConfigMap{
+			return fx.Client.Create(t.Context(), &corev1.ConfigMap{
 				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("config-%d", i)}, Data: map[string]string{"body": text},
 			})
 		})
 	}
 	must(t, all.Wait())
-	c := fx.start("frugal", leases)
-	fx.waitForState(leases, watch.Active)
+	c := fx.Start("frugal", leases)
+	fx.WaitForState(leases, watch.Active)
 	for _, mode := range []store.Mode{store.OnDemand, store.Projected, store.Full} {
-		fx.setPolicy(&store.Policy{Mode: mode, CacheBytes: store.DefaultCacheBytes})
+		fx.SetPolicy(&store.Policy{Mode: mode, CacheBytes: store.DefaultCacheBytes})
 		before, _ := memory()
-		informer := fx.require(c, someXR, requires(named(configMaps, ns, "config-7")))
+		informer := fx.Require(c, someXR, requires(named(configMaps, ns, "config-7")))
 		after, _ := memory()
 		fmt.Printf("figure configmaps_%s=%d bytes/object\n", strings.ToLower(string(mode)), (after-before)/informer.Len())
 		c.Begin(someXR).Forget()
-		fx.engine.Sweep()
-		fx.waitForState(configMaps, "")
+		fx.Engine.Sweep()
+		fx.WaitForState(configMaps, "")
 	}
 }

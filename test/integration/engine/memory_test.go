@@ -21,27 +21,28 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/test/framework/enginetest"
 )
 
 const megabyte = 1 << 20
 
 // createSecrets creates Secrets of size bytes in a new namespace, and returns the namespace.
-func (fx *fixture) createSecrets(count, size int) string {
-	fx.t.Helper()
-	ns := fx.namespace()
+func createSecrets(fx *enginetest.Fixture, count, size int) string {
+	fx.T.Helper()
+	ns := fx.Namespace()
 	var all errgroup.Group
 	all.SetLimit(8)
 	body := []byte(rand.String(size)) // incompressible
 	for i := range count {
 		all.Go(func() error {
-			return fx.client.Create(fx.t.Context(), &corev1.Secret{
+			return fx.Client.Create(fx.T.Context(), &corev1.Secret{
 				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("secret-%d", i)}, Data: map[string][]byte{"body": body},
 			})
 		})
 	}
-	must(fx.t, all.Wait())
-	fx.t.Cleanup(func() { // other tests cache Secrets in full
-		must(fx.t, fx.client.DeleteAllOf(context.Background(), &corev1.Secret{}, client.InNamespace(ns)))
+	must(fx.T, all.Wait())
+	fx.T.Cleanup(func() { // other tests cache Secrets in full
+		must(fx.T, fx.Client.DeleteAllOf(context.Background(), &corev1.Secret{}, client.InNamespace(ns)))
 	})
 	return ns
 }
@@ -57,14 +58,14 @@ func memory() (used, allocated int) {
 
 // measureRequire requires one Secret, and returns the bytes retained, the bytes allocated and the
 // duration.
-func (fx *fixture) measureRequire(c *engine.Controller, ns string) (used, allocated int, took time.Duration) {
-	fx.t.Helper()
+func measureRequire(fx *enginetest.Fixture, c *engine.Controller, ns string) (used, allocated int, took time.Duration) {
+	fx.T.Helper()
 	ref := named(secrets, ns, "secret-7")
 	usedBefore, allocatedBefore := memory()
 	began := time.Now()
-	informer := fx.require(c, types.NamespacedName{Namespace: ns, Name: "xr"}, requires(ref))
-	if read(fx.t, informer, ref, "body") == "" {
-		fx.t.Error("the Secret has no data")
+	informer := fx.Require(c, types.NamespacedName{Namespace: ns, Name: "xr"}, requires(ref))
+	if enginetest.Read(fx.T, informer, ref, "body") == "" {
+		fx.T.Error("the Secret has no data")
 	}
 	took = time.Since(began)
 	used, allocated = memory()
@@ -74,12 +75,12 @@ func (fx *fixture) measureRequire(c *engine.Controller, ns string) (used, alloca
 
 func TestUnreferencedSecretDataIsNotCached(t *testing.T) {
 	const count, size = 300, 100 << 10
-	fx := newFixture(t, admin)
-	ns := fx.createSecrets(count, size)
-	c := fx.start("frugal", configMaps)
-	fx.waitForState(configMaps, watch.Active)
+	fx := enginetest.New(t, admin)
+	ns := createSecrets(fx, count, size)
+	c := fx.Start("frugal", configMaps)
+	fx.WaitForState(configMaps, watch.Active)
 	before, _ := memory()
-	used, allocated, _ := fx.measureRequire(c, ns)
+	used, allocated, _ := measureRequire(fx, c, ns)
 	if used > 3*megabyte {
 		t.Errorf("requiring one of %d Secrets (%d MB in total) retains %d MB", count, count*size/megabyte, used/megabyte)
 	}
@@ -88,8 +89,8 @@ func TestUnreferencedSecretDataIsNotCached(t *testing.T) {
 	}
 
 	c.Begin(types.NamespacedName{Namespace: ns, Name: "xr"}).Forget()
-	fx.engine.Sweep()
-	fx.waitForState(secrets, "")
+	fx.Engine.Sweep()
+	fx.WaitForState(secrets, "")
 	if after, _ := memory(); after-before > megabyte/2 {
 		t.Errorf("%d KB are retained after the watch stopped", (after-before)>>10)
 	}

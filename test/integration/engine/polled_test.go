@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/test/framework/enginetest"
 )
 
 // aggregated is an aggregated API server that supports list but not watch, and sets no resource
@@ -70,12 +71,12 @@ func (a *aggregated) listed() int {
 }
 
 // aggregate registers the server with an APIService.
-func (fx *fixture) aggregate(a *aggregated) {
-	fx.t.Helper()
+func aggregate(fx *enginetest.Fixture, a *aggregated) {
+	fx.T.Helper()
 	server := httptest.NewTLSServer(a)
-	fx.t.Cleanup(server.Close)
-	ns := fx.namespace()
-	must(fx.t, fx.client.Create(fx.t.Context(), &corev1.Service{
+	fx.T.Cleanup(server.Close)
+	ns := fx.Namespace()
+	must(fx.T, fx.Client.Create(fx.T.Context(), &corev1.Service{
 		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "aggregated"},
 		Spec:       corev1.ServiceSpec{Type: corev1.ServiceTypeExternalName, ExternalName: "localhost"},
 	}))
@@ -85,45 +86,47 @@ func (fx *fixture) aggregate(a *aggregated) {
 	}}}
 	service.SetGroupVersionKind(schema.GroupVersionKind{Group: "apiregistration.k8s.io", Version: "v1", Kind: "APIService"})
 	service.SetName("v1." + aggregatedGroup)
-	must(fx.t, fx.client.Create(fx.t.Context(), service))
-	fx.t.Cleanup(func() { must(fx.t, newClient(fx.t).Delete(context.WithoutCancel(fx.t.Context()), service)) })
+	must(fx.T, fx.Client.Create(fx.T.Context(), service))
+	fx.T.Cleanup(func() {
+		must(fx.T, enginetest.NewClient(fx.T, admin).Delete(context.WithoutCancel(fx.T.Context()), service))
+	})
 }
 
 func TestUnwatchableKindIsPolled(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, admin, func(c *engine.Config) { c.Timing = store.Timing{Poll: 100 * time.Millisecond} })
+	fx := enginetest.New(t, admin, func(c *engine.Config) { c.Timing = store.Timing{Poll: 100 * time.Millisecond} })
 	readings := schema.GroupVersionKind{Group: aggregatedGroup, Version: "v1", Kind: "Reading"}
 	orders := schema.GroupVersionKind{Group: aggregatedGroup, Version: "v1", Kind: "Order"}
 	a := &aggregated{value: "1"}
-	fx.aggregate(a)
-	c := fx.start("xrs", leases)
-	fx.waitForState(leases, watch.Active)
+	aggregate(fx, a)
+	c := fx.Start("xrs", leases)
+	fx.WaitForState(leases, watch.Active)
 
 	_, _ = c.Begin(someXR).Require(t.Context(), requires(named(readings, "default", "a")))
-	fx.waitForState(readings, watch.Unwatchable)
-	informer := fx.require(c, someXR, requires(named(readings, "default", "a")))
+	fx.WaitForState(readings, watch.Unwatchable)
+	informer := fx.Require(c, someXR, requires(named(readings, "default", "a")))
 	if got := informer.Get("default", "a"); got == nil || got.Object["value"] != "1" {
 		t.Errorf("got %v, want the object with value 1", got)
 	}
-	info := fx.engine.Watch(readings)
+	info := fx.Engine.Watch(readings)
 	if info.Objects != 1 || !strings.Contains(info.Message, "listed about once a minute") {
 		t.Errorf("got %+v, want one object and a message about polling", info)
 	}
-	fx.require(c, otherXR, requires(dependency.Reference{GVK: readings, Labels: map[string]string{"of": "heat"}}))
-	fx.flush(c, marker)
+	fx.Require(c, otherXR, requires(dependency.Reference{GVK: readings, Labels: map[string]string{"of": "heat"}}))
+	fx.Flush(c, marker)
 
 	listed := a.listed()
 	a.set("2")
-	fx.expect(someXR, otherXR)
+	fx.Expect(someXR, otherXR)
 	// The informer's initial sync can enqueue both XRs late. The poll must enqueue them again.
 	for informer.Get("default", "a").Object["value"] == "1" {
-		fx.expect(someXR, otherXR)
+		fx.Expect(someXR, otherXR)
 	}
 	if got := informer.Get("default", "a"); got == nil || got.Object["value"] != "2" {
 		t.Errorf("got %v, want the object with value 2", got)
 	}
 	a.set("") // the deleted object's labels must come from the cache
-	fx.expect(someXR, otherXR)
+	fx.Expect(someXR, otherXR)
 	if more := a.listed() - listed; more > 6 {
 		t.Errorf("the kind was listed %d times", more)
 	}

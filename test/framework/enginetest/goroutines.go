@@ -1,9 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build ci
-
-package engine_test
+package enginetest
 
 import (
 	"bytes"
@@ -47,7 +45,7 @@ var shared = []string{
 func (g goroutines) running() []string {
 	g.t.Helper()
 	var profile bytes.Buffer
-	must(g.t, pprof.Lookup("goroutine").WriteTo(&profile, 1))
+	Must(g.t, pprof.Lookup("goroutine").WriteTo(&profile, 1))
 	isShared := func(stack string) bool {
 		return slices.ContainsFunc(shared, func(function string) bool { return strings.Contains(stack, function) })
 	}
