@@ -83,6 +83,7 @@ type fixture struct {
 	cached         *unstructured.Unstructured
 	trigger        *engine.Cause
 	circuit        engine.Circuit
+	turns          *turnTaker
 	outcomes       []engine.Outcome
 	state          engine.Attachment // nil until the first reconcile after a restart
 	forgottenCalls []types.UID
@@ -98,6 +99,7 @@ func newFixture(t *testing.T) *fixture {
 	f := &fixture{
 		Client:  simapi.NewClient(t, crds, key.Namespace),
 		Tracker: dependency.NewTracker(),
+		turns:   &turnTaker{},
 		sent:    map[string]bool{},
 		clock:   clocktesting.NewFakePassiveClock(time.Now().UTC().Truncate(time.Second)),
 		respond: func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse { return &fnv1.RunFunctionResponse{} },
@@ -235,7 +237,7 @@ func (f *fixture) Lag() time.Duration { return f.lag }
 func (f *fixture) Wrote(*unstructured.Unstructured) { f.lag = 0 }
 
 func (f *fixture) Circuit() engine.Circuit                       { return f.circuit }
-func (f *fixture) Turns() *turnTaker                             { return &turnTaker{} }
+func (f *fixture) Turns() *turnTaker                             { return f.turns }
 func (f *fixture) IsBulk() bool                                  { return false }
 func (f *fixture) ThrottleDelay() time.Duration                  { return f.circuit.Wait }
 func (f *fixture) MarkTracked()                                  { f.settled++ }

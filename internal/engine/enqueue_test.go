@@ -58,6 +58,25 @@ func TestEventLatencyStartsAtTheDueTime(t *testing.T) {
 	}
 }
 
+func TestSkipBurstsMakesTheNextEventDueAtOnce(t *testing.T) {
+	xr := types.NamespacedName{Name: "xr"}
+	for skip, want := range map[bool]time.Duration{false: queue.DefaultMaxBurstDelay, true: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newQueuedController(t)
+			c.bursts.MaxDelay = queue.DefaultMaxBurstDelay
+			c.states[xr] = &objectState{}
+			c.Begin(xr).Finish(Outcome{SkipBursts: skip})
+			start := time.Now()
+			c.trigger(&Cause{owner: xr, forOwner: queue.Progress, at: start}, xr)
+			req, _ := c.queue.Get()
+			c.queue.Done(req)
+			if got := time.Since(start); got != want {
+				t.Errorf("with SkipBursts %t, the event waited %s, want %s", skip, got, want)
+			}
+		})
+	}
+}
+
 func TestEventOnAnXRIsClassified(t *testing.T) {
 	with := func(field string, value any) *unstructured.Unstructured {
 		return &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"name": "xr", field: value}}}
