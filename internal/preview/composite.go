@@ -149,6 +149,7 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 	t := &r.Values
 	err := compose(ctx, r)
 	b.composed = t.Results.Complete
+	b.requirements = t.Desired.Pipeline.Requirements
 	b.rules = t.Observed.Rules
 	b.gracePeriod = t.Job.GracePeriod
 	b.deletions = t.Plan.Deletions

@@ -24,45 +24,78 @@ type write struct {
 	key objectKey
 	// lineage has the writer, followed by the XRs and claims above it.
 	lineage []objectKey
+	// isAllocation is true if one of the writer's selectors matches the object.
+	isAllocation bool
 }
+
+func (w write) isStatus() bool { return w.key == w.lineage[0] }
 
 // isInputOf is false for a write to a composed resource that a walk from the XR would make itself.
 func (w write) isInputOf(key objectKey) bool {
-	isStatus := w.key == w.lineage[0]
-	return isStatus || !slices.Contains(w.lineage, key)
+	return w.isStatus() || !slices.Contains(w.lineage, key)
+}
+
+// seenBy returns the change as an input of the XR. It omits an allocation in the XR's own status,
+// which the XR would keep without checking it against those of other XRs.
+func (w write) seenBy(reader objectKey) change {
+	c := w.change
+	isOwnStatus := w.key == reader && w.isStatus()
+	if isOwnStatus && w.isAllocation && c.before != nil {
+		c.after = &unstructured.Unstructured{Object: maps.Clone(c.after.Object)}
+		delete(c.after.Object, "status")
+		if status, ok := c.before.Object["status"]; ok {
+			c.after.Object["status"] = status
+		}
+	}
+	return c
 }
 
 // addReactions previews the XRs that read what other XRs would write, as if those writes were stored.
-func (s *session) addReactions(ctx context.Context, results []xrResult, progress Progress) []xrResult {
+// It also returns the names of the XRs that compete; see competition.go.
+func (s *session) addReactions(ctx context.Context, results []xrResult, progress Progress) ([]xrResult, sets.Set[string]) {
 	stored := map[objectKey]write{}
-	latest := results
+	competing := sets.New[string]()
+	latest := slices.Clone(results)
 	for range maxReactions {
 		readers := s.readersOf(ctx, storeWrites(stored, latest), stored, progress)
 		if len(readers) == 0 {
 			break
 		}
-		reactions := make([][]xrResult, len(readers))
-		runStage(ctx, "Previewed the reactions of", len(readers), progress, func(i int) {
-			later := *s
-			later.proposed = maps.Clone(s.proposed)
-			for key, w := range stored {
-				if w.isInputOf(readers[i]) {
-					later.proposed[key] = w.change
-				}
-			}
-			if c, changed := later.proposed[readers[i]]; !changed || c.after != nil {
-				reactions[i] = later.walkTree(ctx, tree{readers[i]}, s.compositions).results
-			}
-		})
+		reactions := s.react(ctx, readers, stored, progress)
 		if ctx.Err() != nil {
 			break
 		}
-		latest = slices.Concat(reactions...)
-		for i := range latest {
-			results = mergeReaction(results, &latest[i])
+		for _, rival := range findCompetitors(latest, reactions, stored) {
+			competing.Insert(rival.XR.String())
+			dropContested(results, rival)
 		}
+		for _, reaction := range reactions {
+			if len(competing) > 0 {
+				// The reaction may be to allocations that cannot all be made.
+				reaction.keepOnlyLosses()
+			}
+			results = mergeReaction(results, &reaction)
+		}
+		latest = reactions
 	}
-	return results
+	return results, competing
+}
+
+func (s *session) react(ctx context.Context, readers []objectKey, stored map[objectKey]write, progress Progress) []xrResult {
+	reactions := make([][]xrResult, len(readers))
+	runStage(ctx, "Previewed the reactions of", len(readers), progress, func(i int) {
+		later := *s
+		later.proposed = maps.Clone(s.proposed)
+		for key, w := range stored {
+			if w.isInputOf(readers[i]) {
+				later.proposed[key] = w.seenBy(readers[i])
+			}
+		}
+		if !later.proposed.deletes(readers[i]) {
+			reactions[i] = later.walkTree(ctx, tree{readers[i]}, s.compositions).results
+		}
+	})
+	return slices.Concat(reactions...)
 }
 
 // storeWrites adds the writes of the results to stored, and returns those that change it.
@@ -77,7 +110,7 @@ func storeWrites(stored map[objectKey]write, results []xrResult) overlay {
 				continue
 			}
 			if old, known := stored[key]; !known || !reflect.DeepEqual(editable(old.after), editable(c.after)) {
-				stored[key] = write{change: c, key: key, lineage: r.lineage}
+				stored[key] = write{change: c, key: key, lineage: r.lineage, isAllocation: r.selects(c)}
 				changed[key] = c
 			}
 		}
@@ -101,17 +134,20 @@ func (s *session) readersOf(ctx context.Context, changed overlay, stored map[obj
 	return slices.SortedFunc(maps.Keys(readers), compareKeys)
 }
 
-// mergeReaction adds a reaction that has any effect. To an XR that has a result, it adds only losses
+// mergeReaction adds a reaction that has any effect. To an XR that has changes, it adds only losses
 // and failures, because its other changes depend on the order of the reconciles.
 func mergeReaction(results []xrResult, reaction *xrResult) []xrResult {
 	i := slices.IndexFunc(results, func(r xrResult) bool { return r.XR == reaction.XR })
 	if i < 0 {
-		if len(reaction.Changes) == 0 && reaction.Error == "" && reaction.Incomplete == "" {
+		if !reaction.hasEffect() {
 			return results
 		}
 		return append(results, *reaction)
 	}
 	r := &results[i]
+	if len(r.Changes) == 0 {
+		r.Changes = reaction.Changes
+	}
 	for _, c := range slices.Backward(reaction.Changes) {
 		if c.isLoss() && !slices.ContainsFunc(r.Changes, c.isSameLoss) {
 			r.Changes = slices.Concat([]ResourceChange{c}, r.Changes)
@@ -123,6 +159,33 @@ func mergeReaction(results []xrResult, reaction *xrResult) []xrResult {
 		r.Incomplete = reaction.Incomplete
 	}
 	return results
+}
+
+func (r *xrResult) hasEffect() bool { return len(r.Changes) > 0 || r.Error != "" || r.Incomplete != "" }
+
+// keepOnlyLosses does not affect copies of the result.
+func (r *xrResult) keepOnlyLosses() {
+	r.Changes = slices.DeleteFunc(slices.Clone(r.Changes), func(c ResourceChange) bool { return !c.isLoss() })
+}
+
+// dropUncreated removes the results of new XRs whose creation the diff does not list, except for
+// their losses and failures. A parent must precede its children.
+func (s *session) dropUncreated(results []xrResult) []xrResult {
+	listed := sets.KeySet(s.proposed)
+	kept := make([]xrResult, 0, len(results))
+	for _, r := range results {
+		if r.isNew && !listed.Has(keyOfReference(r.XR)) {
+			r.keepOnlyLosses()
+			if !r.hasEffect() {
+				continue
+			}
+		}
+		for _, c := range r.Changes {
+			listed.Insert(keyOfReference(c.ObjectReference))
+		}
+		kept = append(kept, r)
+	}
+	return kept
 }
 
 // observableWrites returns the sandbox's writes as other XRs would read them.

@@ -65,6 +65,8 @@ type Sandbox struct {
 	composed bool
 	// requiredKinds has a schema.GroupKind as a key for each requirement of the pipeline.
 	requiredKinds sync.Map
+	// requirements are those of the pipeline's last run.
+	requirements []dependency.Requirement
 	// recreated has the desired objects that Crossplane would create again after it has deleted them.
 	recreated []*unstructured.Unstructured
 

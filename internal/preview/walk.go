@@ -21,6 +21,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -39,9 +40,12 @@ type xrResult struct {
 	losingKeys []rollout.Deletion
 	// governed is Sandbox.governed.
 	governed string
-	// writes and lineage are set only in a diff; see write.
-	writes  overlay
-	lineage []objectKey
+	// The remaining fields are set only in a diff. See write for writes and lineage.
+	writes       overlay
+	lineage      []objectKey
+	requirements []dependency.Requirement
+	// isNew is true if the XR is not stored.
+	isNew bool
 }
 
 // addChange adds a change to an object, which is nil if it is new.
@@ -130,6 +134,8 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	r.trial = newTrialResult(box, w.secrets.Error(err))
 	w.addFailure(box, &r, err, before)
 	if w.baseline != nil {
+		r.isNew = box.Stored == nil
+		r.requirements = box.requirements
 		r.writes = box.observableWrites()
 		r.lineage = w.lineage(keyOfReference(path[0]))
 		for _, nested := range path[1:] {
