@@ -142,7 +142,10 @@ func (r *proposer) define(ctx context.Context, p *proposal, crd *extv1.CustomRes
 			r.served[gvk] = false
 			p.limitf("the preview does not check whether pipelines compose or require %s in version %q, which would no longer be served", gvk.Kind, version)
 		case apierrors.IsNotFound(err):
-			kind := store.Kind{GVK: gvk, Resource: gvk.GroupVersion().WithResource(crd.Spec.Names.Plural), Namespaced: crd.Spec.Scope == extv1.NamespaceScoped}
+			kind := store.Kind{
+				GVK: gvk, Resource: gvk.GroupVersion().WithResource(crd.Spec.Names.Plural), Namespaced: crd.Spec.Scope == extv1.NamespaceScoped,
+				Composite: p.groupKind() == xrdKind,
+			}
 			r.served[gvk] = true
 			r.discovered[gvk] = kind
 			r.view.AddEmptyKind(kind)

@@ -113,7 +113,7 @@ func (r *proposer) addLimits(ctx context.Context, p *proposal) {
 		}
 	}
 	if p.before != nil && p.after != nil && !r.view.Policy(kind).Differ(p.before, p.after) {
-		p.warnf("WatchPolicy %q ignores this change, so it takes effect when each XR is next reconciled", r.view.Policy(kind).Name)
+		p.warnf("WatchPolicy %q ignores this change, so the XRs that depend on the object may see it only at their next reconcile", r.view.Policy(kind).Name)
 	}
 }
 

@@ -43,7 +43,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
-	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 const (
@@ -236,11 +235,7 @@ func (r *run) newService(ctx context.Context, cached client.Client, connections 
 			return nil, loadErr
 		}
 	}
-	policies, err := effectivePolicies(ctx, cached, rules)
-	if err != nil {
-		return nil, err
-	}
-	e.SetPolicies(policies)
+	e.SetPolicies(store.NewPolicies(rules))
 	return preview.NewService(config), nil
 }
 
@@ -254,25 +249,4 @@ func newProviderCheck(cfg *rest.Config) (*consent.Providers, error) {
 		return nil, fmt.Errorf("cannot create the API clients: %w", err)
 	}
 	return &consent.Providers{Cache: live, Live: live, Metadata: objects}, nil
-}
-
-// effectivePolicies caches the kinds of XRs and claims in full, as their controllers do regardless of
-// WatchPolicies.
-func effectivePolicies(ctx context.Context, cached client.Reader, rules []store.Rule) (*store.Policies, error) {
-	var xrds v1.CompositeResourceDefinitionList
-	if err := cached.List(ctx, &xrds); err != nil {
-		return nil, fmt.Errorf("cannot list XRDs: %w", err)
-	}
-	given := store.NewPolicies(rules)
-	var overrides []store.Rule
-	for i := range xrds.Items {
-		for _, k := range xcrd.KindsOf(&xrds.Items[i]) {
-			kind := k.GroupVersionKind().GroupKind()
-			policy := *given.Of(kind)
-			policy.Mode = store.Full
-			policy.Selection = store.Selection{}
-			overrides = append(overrides, store.Rule{Group: kind.Group, Kind: kind.Kind, Policy: &policy})
-		}
-	}
-	return store.NewPolicies(append(overrides, rules...)), nil // The first of two equal rules wins.
 }
