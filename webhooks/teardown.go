@@ -122,7 +122,7 @@ func (h *teardownHandler) guardOf(ctx context.Context, obj client.Object) (*guar
 	if ref == nil || obj.GetLabels()[xr.LabelTeardownGuard] != string(ref.UID) {
 		return nil, nil
 	}
-	xrs, scope, err := consent.ClientFor(ctx, h.xrds, h.client, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), obj.GetNamespace())
+	xrs, scope, err := consent.ClientFor(ctx, h.xrds, h.client, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), obj.GetNamespace(), ref.Name)
 	if xrs == nil || scope == v1.ScopeLegacyCluster {
 		return nil, err
 	}

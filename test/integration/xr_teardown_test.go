@@ -42,6 +42,23 @@ func assertGuarded(f teardowntest.Env, objects ...*unstructured.Unstructured) {
 	}
 }
 
+func TestImpossibleOwnerDoesNotKeepAPodInADeletedNamespace(t *testing.T) {
+	env := framework.Parallel(t)
+	var pods []*unstructured.Unstructured
+	for i, owner := range []string{"a/b", "..", "100%"} {
+		pod := env.Object(corev1.SchemeGroupVersion.WithKind("Pod"), fmt.Sprintf("pod-%d", i))
+		pod.SetLabels(map[string]string{xr.LabelTeardownGuard: "forged"})
+		pod.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(&metav1.ObjectMeta{Name: owner, UID: "forged"}, framework.AppKind)})
+		pod.Object["spec"] = env.ParseYAML("{containers: [{name: main, image: main}]}")
+		env.Must(env.Client.Create(t.Context(), pod))
+		pods = append(pods, pod)
+	}
+	env.DeleteNamespace(env.Namespace)
+	for _, pod := range pods {
+		env.Eventually(pod.GetName()+" to be deleted", env.Gone(pod))
+	}
+}
+
 func TestForegroundPolicyLetsUsagesOrderNestedXRs(t *testing.T) {
 	f := teardowntest.New(t, v1.DeletionForeground, "1h")
 	app, data := f.AddApp(fmt.Sprintf(`resources: {used: {apiVersion: v1, kind: ConfigMap},

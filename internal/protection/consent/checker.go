@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -174,12 +175,16 @@ func (k *check) controllerClient(ctx context.Context, obj metav1.Object) (dynami
 	if owner == nil {
 		return nil, "", nil
 	}
-	return ClientFor(ctx, k.Cache, k.Live, schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind(), obj.GetNamespace())
+	return ClientFor(ctx, k.Cache, k.Live, schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind(), obj.GetNamespace(), owner.Name)
 }
 
-// ClientFor returns the client for the XRs of a kind that can compose objects in the namespace, and their
-// scope. The client is nil if no XRD defines the kind.
-func ClientFor(ctx context.Context, cache client.Reader, live dynamic.Interface, kind schema.GroupKind, namespace string) (dynamic.ResourceInterface, v1.Scope, error) {
+// ClientFor returns the client and the scope of the XR that an object in the namespace references.
+// The client is nil if no XR can have that kind and name. A tenant can write any reference, and a
+// request for an impossible one would fail on every retry instead of returning NotFound.
+func ClientFor(ctx context.Context, cache client.Reader, live dynamic.Interface, kind schema.GroupKind, namespace, name string) (dynamic.ResourceInterface, v1.Scope, error) {
+	if kind.Empty() || len(validation.IsDNS1123Subdomain(name)) > 0 {
+		return nil, "", nil
+	}
 	var xrds v1.CompositeResourceDefinitionList
 	if err := cache.List(ctx, &xrds, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, "", fmt.Errorf("cannot list XRDs: %w", err)
@@ -194,6 +199,8 @@ func ClientFor(ctx context.Context, cache client.Reader, live dynamic.Interface,
 		}
 		if xrd.GetScope() != v1.ScopeNamespaced {
 			namespace = ""
+		} else if namespace == "" {
+			return nil, "", nil
 		}
 		return live.Resource(gvk.GroupVersion().WithResource(xrd.Spec.Names.Plural)).Namespace(namespace), xrd.GetScope(), nil
 	}

@@ -105,6 +105,7 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 		"SetToOrphan":       {responses{"databases": strings.Replace(list(composed), "'*'", "Observe, Create, Update", 1)}, denied},
 		"CopiedAnnotation":  {responses{"databases": list(composed, ofOther)}, ""},
 		"XRWithoutAnXRD":    {responses{"databases": list(composed, ofOther, "managedFields: [{manager: apiextensions.crossplane.io/composed/1}]")}, denied},
+		"ImpossibleOwner":   {responses{"databases": list(composed, strings.Replace(ofApp, "name: app", "name: a/b", 1))}, ""},
 		"CopiedLabels":      {responses{"databases": list(composed, ofOther, "labels: {crossplane.io/composite: app}")}, ""},
 		"XRWithoutAStatus":  {responses{"databases": owned, "app": object("App", "app")}, denied},
 		"ConfirmedXR":       {responses{"databases": owned, "app": object("App", "app", confirmed)}, ""},

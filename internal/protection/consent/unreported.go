@@ -40,8 +40,8 @@ func (k *check) unreportedData(ctx context.Context, obj *unstructured.Unstructur
 func (k *check) claimedData(ctx context.Context, claim *unstructured.Unstructured) (xr.ProtectedData, error) {
 	ref, _, _ := unstructured.NestedStringMap(claim.Object, "spec", "resourceRef")
 	kind := schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]).GroupKind()
-	xrs, _, err := ClientFor(ctx, k.Cache, k.Live, kind, claim.GetNamespace())
-	if xrs == nil || ref["name"] == "" {
+	xrs, _, err := ClientFor(ctx, k.Cache, k.Live, kind, claim.GetNamespace(), ref["name"])
+	if xrs == nil {
 		return xr.ProtectedData{}, err
 	}
 	x, err := xrs.Get(ctx, ref["name"], metav1.GetOptions{})
