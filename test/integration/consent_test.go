@@ -46,7 +46,7 @@ func TestUnconfirmedDeletionOfAnXROrClaimIsDenied(t *testing.T) {
 			env.ExpectDeletionDenied(x, teardowntest.InForeground)
 			env.ExpectDeletionDenied(env.xrOf(x))
 			env.expectCollectionDenied(x)
-			env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), "root")
+			env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), "1 "+x.GetKind())
 
 			t.Log("A ServiceAccount in kube-system is not a cascade.")
 			gitOps := env.as(gitOpsUser, "system:masters")
@@ -233,7 +233,7 @@ func TestComposedResourceStaysProtectedWithoutAnOwner(t *testing.T) {
 	db := env.Managed("db")
 	env.Must(env.Client.Delete(t.Context(), x, withOrphans))
 	env.Eventually("the XR to be deleted", env.Gone(x))
-	env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), db.GetName())
+	env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), "1 "+db.GetKind())
 
 	again := env.Composite(x.GetName(), env.stack())
 	env.Create(again)
@@ -258,7 +258,7 @@ func TestResourceOfAClusterScopedXRDeniesTheDeletionOfItsNamespace(t *testing.T)
 	env.Create(x)
 	env.Provider.Write("db", "rows of db")
 	db := env.Managed("db")
-	env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), db.GetName())
+	env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), "1 "+db.GetKind())
 	env.ExpectDeletionDenied(x)
 	env.ExpectData("db")
 

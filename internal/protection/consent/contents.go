@@ -29,8 +29,8 @@ import (
 const PageSize = 64
 
 const (
-	// maxNamedObjects limits the objects that a denial names.
-	maxNamedObjects = 3
+	// maxCounted ends the search of a kind, so that a retried denial does not list a whole fleet.
+	maxCounted = PageSize
 	// maxDepth limits the search through owner references, which users can make cyclic.
 	maxDepth = 32
 )
@@ -68,8 +68,8 @@ func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Uns
 	for _, kinds := range [][]Kind{composites, resources} {
 		found, err := k.search(ctx, kinds, namespace.GetName())
 		if found != "" {
-			return fmt.Sprintf("deleting Namespace %q would remove resources that may contain data, including %s. To keep the data, follow the advice "+
-				"that 'kubectl delete --dry-run=server' prints for each of them, and copy the volumes and Secrets out of the namespace. %s",
+			return fmt.Sprintf("deleting Namespace %q would remove resources that may contain data, including %s. To keep the data, list those kinds, follow the advice "+
+				"that 'kubectl delete --dry-run=server' prints for each object, and copy the volumes and Secrets out of the namespace. %s",
 				namespace.GetName(), found, protection.HowToConfirm(namespaceKind.Kind)), nil
 		}
 		failure = errors.Join(failure, err)
@@ -108,10 +108,10 @@ func (k *check) mrdDenial(ctx context.Context, mrd *unstructured.Unstructured) (
 		mrd.GetKind(), mrd.GetName(), protection.HowToConfirm(mrd.GetKind())), nil
 }
 
-// search names the first objects of the kinds that count as data, or returns "". It can return both
-// names and an error.
+// search returns the first kinds that have data, each with a count, or "". It can return both kinds
+// and an error. It names no object, because any client that reaches the webhook can forge a check.
 func (k *check) search(ctx context.Context, kinds []Kind, namespace string) (string, error) {
-	found := make([][]string, len(kinds))
+	found := make([]int, len(kinds))
 	var group errgroup.Group
 	group.SetLimit(concurrentLists)
 	for i, kind := range kinds {
@@ -124,14 +124,21 @@ func (k *check) search(ctx context.Context, kinds []Kind, namespace string) (str
 		})
 	}
 	err := group.Wait()
-	names := slices.Concat(found...)
-	slices.Sort(names)
-	return strings.Join(names[:min(len(names), maxNamedObjects)], ", "), err
+	var counts []string
+	for i, n := range found {
+		switch {
+		case n == maxCounted:
+			counts = append(counts, fmt.Sprintf("at least %d %s", n, kinds[i]))
+		case n > 0:
+			counts = append(counts, fmt.Sprintf("%d %s", n, kinds[i]))
+		}
+	}
+	return strings.Join(counts[:min(len(counts), namedKinds)], ", "), err
 }
 
 // searchKind keeps only one page of objects and their XRs in memory.
-func (k *check) searchKind(ctx context.Context, kind Kind, namespace string) ([]string, error) {
-	var found []string
+func (k *check) searchKind(ctx context.Context, kind Kind, namespace string) (int, error) {
+	found := 0
 	options := metav1.ListOptions{Limit: PageSize}
 	for {
 		list, err := k.Live.Resource(kind.Resource).Namespace(namespace).List(ctx, options)
@@ -145,9 +152,9 @@ func (k *check) searchKind(ctx context.Context, kind Kind, namespace string) ([]
 				return found, err
 			}
 			if counts {
-				found = append(found, xr.IDOf(&list.Items[i]).String())
+				found++
 			}
-			if len(found) == maxNamedObjects {
+			if found == maxCounted {
 				return found, nil
 			}
 		}

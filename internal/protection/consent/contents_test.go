@@ -80,7 +80,7 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 		ofApp     = "ownerReferences: [{apiVersion: example.org/v1, kind: App, name: app, uid: app, controller: true}]"
 		ofOther   = "ownerReferences: [{apiVersion: example.org/v1, kind: Other, name: other, uid: other, controller: true}]"
 		confirmed = "annotations: {crosswatch.io/allow-deletion: 'true'}"
-		denied    = "including Database/db"
+		denied    = "including 1 Database.example.org. "
 		failed    = "cannot read kind Database.example.org"
 	)
 	object := func(kind, name string, metadata ...string) string {
@@ -91,6 +91,7 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 		return "{apiVersion: example.org/v1, kind: DatabaseList, items: [" + object("Database", "db", metadata...) + "]}"
 	}
 	owned := list(composed, ofApp)
+	continued := strings.Replace(list(composed), "items:", "metadata: {continue: '2'}, items:", 1)
 	const crd = "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: databases.example.org}, " +
 		"spec: {scope: Namespaced, names: {kind: Database}, versions: [{name: v1, served: true}]}, status: {conditions: [{type: Established, status: 'True'}]}}"
 	undiscovered := func(definition, objects string) responses {
@@ -114,6 +115,7 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 		"OrphanedMeanwhile": {responses{"databases": owned, "db": object("Database", "db", composed)}, denied},
 		"UnreadableXR":      {responses{"databases": owned, "app": "403"}, "cannot read kind App"},
 		"OnALaterPage":      {responses{"databases": "{apiVersion: example.org/v1, kind: DatabaseList, metadata: {continue: '2'}, items: []}", "databases2": list(composed)}, denied},
+		"EndlessPages":      {responses{"databases": continued, "databases2": continued}, "including at least 64 Database.example.org. "},
 		"ForbiddenKind":     {responses{"databases": "403"}, ""},
 		"FailingKind":       {responses{"databases": "500"}, failed},
 		"UndiscoveredKind":  {undiscovered(crd, list(composed)), denied},

@@ -63,7 +63,7 @@ func TestNamespaceIsCheckedInTimeAmongHundredsOfProtectedKinds(t *testing.T) {
 	db.SetAnnotations(map[string]string{v1.AnnotationCompositionResourceName: "db"})
 	db.Object["spec"] = env.ParseYAML("{forProvider: {}}")
 	env.Create(db)
-	if denial := env.ExpectDeletionDenied(env.NamespaceObject()); !strings.Contains(denial, "K99Database/db") {
-		t.Errorf("the denial %q does not name the database", denial)
+	if denial := env.ExpectDeletionDenied(env.NamespaceObject()); !strings.Contains(denial, "1 K99Database.") {
+		t.Errorf("the denial %q does not count the database", denial)
 	}
 }
