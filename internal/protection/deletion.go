@@ -180,8 +180,15 @@ func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured, policy m
 	switch {
 	case parent.object == nil && !x.IsComposed(), obj.GetDeletionTimestamp() != nil:
 		return ""
-	case Orphans(obj), x.HasResourceRefs() && orphansResources(obj, policy):
+	case x.HasResourceRefs() && orphansResources(obj, policy):
 		return ""
+	case Orphans(obj):
+		// The external resource stays, but only this MR may know its name. The XR would then create
+		// an empty one. An observer creates nothing, and no XR replaces an MR that a hold has paused.
+		if onlyObserves(obj) || xr.IsPausedByHold(obj) || !r.losesData(parent, obj) {
+			return ""
+		}
+		return "is set to orphan, but may contain data that its replacement would not find"
 	case parent.hold.Resource(obj.GetUID()).SharedWith != "", xr.IsPausedByHold(obj) && IsManaged(obj):
 		return "may contain data that another resource also manages"
 	case r.losesData(parent, obj):

@@ -166,7 +166,7 @@ func TestProtectedDataIsCountedInEveryState(t *testing.T) {
 	}
 }
 
-func TestDataThatOrphansStillDeniesTheDeletionOfItsXROrClaim(t *testing.T) {
+func TestDataThatOrphansStillNeedsAConfirmation(t *testing.T) {
 	t.Parallel()
 	for name, policy := range map[string]string{"XR": "managementPolicies: [Observe, Create, Update, LateInitialize]", "Claim": "deletionPolicy: Orphan"} {
 		t.Run(name, func(t *testing.T) {
@@ -177,7 +177,7 @@ func TestDataThatOrphansStillDeniesTheDeletionOfItsXROrClaim(t *testing.T) {
 			db := env.Managed("db")
 			env.expectMentions(env.ExpectDeletionDenied(x), db.GetName())
 			env.ExpectDeletionDenied(env.xrOf(x))
-			env.WaitDeletionAllowed(db)
+			env.expectMentions(env.ExpectDeletionDenied(db), "is set to orphan", "prune --orphan")
 			env.ExpectAccess("reader")
 		})
 	}

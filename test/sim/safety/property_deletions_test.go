@@ -62,11 +62,11 @@ func (m *model) isSharer(o *unstructured.Unstructured) bool {
 	return s != nil && s.isManaged() && xr.New(o, true).Paused()
 }
 
-// hasProtectedData counts an orphaning Bucket for the objects above it, whose deletion takes its Logins.
+// hasProtectedData also counts a Bucket that orphans.
 func (m *model) hasProtectedData(top *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(m.tree(top), func(o *unstructured.Unstructured) bool {
 		s := m.slotOf(o)
-		return s != nil && s.isProtected() && !m.isSharer(o) && s.policies != observing && (o != top || !s.isKept())
+		return s != nil && s.isProtected() && !m.isSharer(o) && s.policies != observing
 	})
 }
 
