@@ -39,14 +39,17 @@ const (
 	deletionTimeout   = time.Second
 )
 
-const deletionPath = "/deletion"
+const (
+	deletionPath     = "/deletion"
+	validationPrefix = "/validation/"
+)
 
 // maxResources limits the resources in the deletion webhook's rules, which the API server scans on
 // every write.
 const maxResources = 500
 
 func validationPath(resource schema.GroupVersionResource) string {
-	return "/validation/" + resource.Resource
+	return validationPrefix + resource.Resource
 }
 
 // endpoint describes how the API server connects to the webhooks.

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync"
 
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
@@ -20,6 +21,7 @@ type server struct {
 	webhook.Server
 
 	certificates *Certificates
+	limiter      *limiter
 }
 
 // newServer returns a server for a host:port address.
@@ -36,10 +38,25 @@ func newServer(address string, c *Certificates, auth ClientAuth) (*server, error
 	if err != nil {
 		return nil, err
 	}
-	return &server{certificates: c, Server: webhook.NewServer(webhook.Options{
+	configure := func(config *tls.Config) {
+		config.GetCertificate = c.Get
+		// With HTTP/2, the unread bodies of requests that wait for the limiter would stall the others
+		// on their connection.
+		config.NextProtos = []string{"http/1.1"}
+	}
+	return &server{certificates: c, limiter: newLimiter(), Server: webhook.NewServer(webhook.Options{
 		Host: host, Port: number,
-		TLSOpts: []func(*tls.Config){func(config *tls.Config) { config.GetCertificate = c.Get }, authenticate},
+		TLSOpts: []func(*tls.Config){configure, authenticate},
 	})}, nil
+}
+
+// Register serves a webhook behind the limiter.
+func (s *server) Register(path string, hook http.Handler) {
+	weight := int64(1)
+	if strings.HasPrefix(path, validationPrefix) {
+		weight = validationWeight
+	}
+	s.Server.Register(path, s.limiter.wrap(hook, weight))
 }
 
 // Start implements manager.Runnable.
