@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 )
@@ -32,7 +33,11 @@ const (
 	HeldDataWebhook      = "held-data.crosswatch.io"
 )
 
-const guardPath = "/data"
+// remedyPath ends the path of each webhook that a confirmation skips. If the API server cannot reach
+// a webhook, its error has the URL but no message of ours. A Service's path cannot contain "=".
+const remedyPath = "/to-delete-without-this-check/set-annotation/" + v1alpha1.AnnotationAllowDeletion + "/to-true"
+
+const guardPath = "/data" + remedyPath
 
 // consentTimeout leaves time to respond with a remedy after a list has timed out.
 const consentTimeout = consent.Timeout + 2*time.Second

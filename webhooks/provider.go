@@ -19,7 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 )
 
-const providerPath = "/providers"
+const providerPath = "/providers" + remedyPath
 
 // providerWebhook matches deletions of the objects that own the CRDs of managed resources, and fails
 // closed. The requests that its match conditions exclude also succeed while the operator is down.

@@ -302,7 +302,7 @@ func (o *orphaner) awaitAdmission(ctx context.Context) (string, error) {
 }
 
 func needsConfirmation(err error) bool {
-	return err != nil && strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion)
+	return err != nil && strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion+"=true")
 }
 
 // deleteRoot confirms the deletion, because managed resources that orphan still count as data.
