@@ -31,6 +31,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
@@ -93,6 +94,9 @@ func (c *configurator) setUp(mgr ctrl.Manager) error {
 		WithOptions(controller.Options{
 			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](100*time.Millisecond, 30*time.Second),
 		})
+	if c.checksProviders && c.endpoint.shard == shard.Default {
+		b = b.Watches(&pkgv1.Provider{}, handler.EnqueueRequestsFromMapFunc(item), builder.WithPredicates(predicate.GenerationChangedPredicate{}))
+	}
 	for _, cached := range c.caches {
 		b = b.WatchesRawSource(source.Kind[client.Object](cached, &admissionv1.ValidatingWebhookConfiguration{}, handler.EnqueueRequestsFromMapFunc(item)))
 	}
@@ -169,8 +173,20 @@ func (c *configurator) syncValidation(ctx context.Context, e endpoint, xrds []v1
 	if err != nil {
 		return err
 	}
+	var providers pkgv1.ProviderList
+	if c.checksProviders {
+		if err := c.client.List(ctx, &providers, client.UnsafeDisableDeepCopy); err != nil {
+			return fmt.Errorf("cannot list Providers: %w", err)
+		}
+	}
+	inUse := len(xrds) > 0 || len(providers.Items) > 0
 	c.kinds.refresh(ctx, crds)
 	return c.update(ctx, ValidationName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
+		// The guard fails closed for all namespaces, so an installation that was never used must not
+		// leave it behind. Once registered, it stays, because composed resources can outlive their XRD.
+		if !inUse && !hasGuard(live) {
+			return c.validationConfiguration(e, xrds)
+		}
 		protected := c.kinds.protected(rules, covered(live, ProtectedDataWebhook))
 		return append(c.validationConfiguration(e, xrds), guardWebhooks(e, c.operator, protected, crds)...)
 	})

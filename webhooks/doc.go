@@ -17,7 +17,8 @@
 //     deletion policy too early. Every replica serves it, and it fails closed. Another, which fails
 //     open, keeps users from removing the finalizer of an XR during its teardown.
 //   - The guard webhooks deny the deletion of namespaces and composed resources with protected data.
-//     Every replica of the default shard serves them from live reads, and they fail closed.
+//     Every replica of the default shard serves them from live reads, and they fail closed. They are
+//     registered with the first XRD or Provider.
 //   - The provider webhook denies the deletion of a Provider, revision or ManagedResourceDefinition
 //     that has managed resources. Every replica serves it from live lists, and it fails closed.
 //

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -19,6 +20,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/sets"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -64,6 +66,20 @@ func guardWebhooks(e endpoint, operator string, protected, custom sets.Set[schem
 		held.Rules = append(held.Rules, deleteRule(group, "*"))
 	}
 	return []admissionv1.ValidatingWebhook{data, held}
+}
+
+func hasGuard(webhooks []admissionv1.ValidatingWebhook) bool {
+	return slices.ContainsFunc(webhooks, func(w admissionv1.ValidatingWebhook) bool { return w.Name == ProtectedDataWebhook })
+}
+
+// IsGuardPending reports whether the default shard has yet to add the guard webhooks to
+// ValidationName. It is false if an administrator has deleted that configuration to disable them.
+func IsGuardPending(ctx context.Context, reader client.Reader) (bool, error) {
+	live := &admissionv1.ValidatingWebhookConfiguration{}
+	if err := reader.Get(ctx, client.ObjectKey{Name: ValidationName}, live); err != nil {
+		return false, client.IgnoreNotFound(err)
+	}
+	return !hasGuard(live.Webhooks), nil
 }
 
 // guardWebhook fails closed. The requests that its match conditions exclude also succeed while the

@@ -14,6 +14,7 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	"k8s.io/utils/clock"
 
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
@@ -33,7 +34,7 @@ const (
 	permissionRecheck = 5 * time.Second
 )
 
-// accessError means that the operator cannot access a kind that an XRD defines.
+// accessError means that the operator cannot access, or must not yet reconcile, an XRD's kind.
 type accessError struct {
 	reason, message string        // for the XRD's condition
 	waited          time.Duration // since the first denial
@@ -95,6 +96,29 @@ func (r *reconciler) ensureAccess(ctx context.Context, k *kind) (err error) {
 		err = r.reviewAccess(ctx, k)
 	}
 	r.denials.observe(k.id(), err)
+	return err
+}
+
+// ensureWebhook returns an *accessError while a new controller would compose resources whose
+// deletion admission does not check.
+func (r *reconciler) ensureWebhook(ctx context.Context, xrs *kind) error {
+	_, running := r.engine.Controller(xrs.id())
+	neverStarts := xrs.XRD.DeletionTimestamp != nil && !xrs.controlsCRD()
+	if running || neverStarts || r.isWebhookPending == nil {
+		return nil
+	}
+	pending, err := r.isWebhookPending(ctx)
+	if err != nil {
+		return fmt.Errorf("cannot check whether the webhook for protected data is registered: %w", err)
+	}
+	if !pending {
+		return nil
+	}
+	err = &accessError{
+		reason:  commonv1.ReasonReconcileError,
+		message: "the admission webhook for protected data is not registered yet: check that the default shard is running, and see its leader's log",
+	}
+	r.denials.observe(xrs.id(), err)
 	return err
 }
 

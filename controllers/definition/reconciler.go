@@ -60,6 +60,9 @@ type Config struct {
 	Shard      ShardConfig
 	// Metrics is optional.
 	Metrics *Metrics
+	// IsWebhookPending reports whether the webhook that guards protected data has yet to be
+	// registered. No controller starts meanwhile. It is optional, and must be safe for concurrent use.
+	IsWebhookPending func(context.Context) (bool, error)
 }
 
 func (c Config) validate() error {
@@ -96,6 +99,8 @@ type reconciler struct {
 	stored     schemachange.Source
 	rechecks   rechecks
 	controller func(k xcrd.Kind) engine.ControllerOptions
+
+	isWebhookPending func(context.Context) (bool, error)
 }
 
 // Reconcile syncs the CRDs and controllers of one XRD and writes its status at most once.
@@ -143,6 +148,9 @@ func (r *reconciler) sync(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 	xrs, err := r.getKind(ctx, xcrd.CompositeKind(xrd))
 	if err != nil {
 		return reconcile.Result{}, err
+	}
+	if err := r.ensureWebhook(ctx, xrs); err != nil {
+		return reconcile.Result{}, setDenied(xrs, err)
 	}
 	if xrd.DeletionTimestamp != nil {
 		// The XRD can wait for its XRs indefinitely, and a user can delete the CRD meanwhile.

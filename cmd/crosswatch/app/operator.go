@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -71,6 +72,7 @@ type operator struct {
 	history     history.Recorder
 	convergence *convergence.State  // set by setUp
 	rollouts    *rollout.Controller // set by setUp
+	validation  client.Reader       // caches webhooks.ValidationName; nil without webhooks
 }
 
 func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, spans tracing.Provider, readiness *kubecache.Readiness) (*operator, error) {
@@ -291,6 +293,8 @@ func (op *operator) setUpDefinitions() error {
 		Clock:      op.options.Clock,
 		Shard:      op.shardConfig(),
 		Metrics:    op.options.Metrics.definition,
+
+		IsWebhookPending: op.isGuardPending,
 	}, op.engine.KindChanged)
 }
 

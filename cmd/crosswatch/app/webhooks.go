@@ -23,16 +23,17 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 	if o.WebhookBindAddress == "0" {
 		return nil
 	}
-	names := []string{webhooks.DeletionName}
+	names := []string{webhooks.DeletionName, webhooks.ValidationName}
 	var usages webhooks.UsageIndex
 	if o.isDefaultShard() {
-		names = append(names, webhooks.ValidationName, webhooks.UsageName)
+		names = append(names, webhooks.UsageName)
 		usages = op.usages
 	}
 	configurations, err := op.addCaches(ctx, &admissionv1.ValidatingWebhookConfiguration{}, names...)
 	if err != nil {
 		return err
 	}
+	op.validation = configurations[webhooks.ValidationName]
 	var checker webhooks.FunctionChecker
 	if !o.DisablePackageManager {
 		checker = pkgruntime.NewChecker(mgr.GetClient(), o.Namespace, o.AllowDevelopmentFunctions)
@@ -64,6 +65,13 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		ClientAuth: o.WebhookClientAuth,
 		Operations: o.runsOperations(),
 	})
+}
+
+func (op *operator) isGuardPending(ctx context.Context) (bool, error) {
+	if op.validation == nil {
+		return false, nil
+	}
+	return webhooks.IsGuardPending(ctx, op.validation)
 }
 
 func (op *operator) cachedXRs(xrd string) []*unstructured.Unstructured {
