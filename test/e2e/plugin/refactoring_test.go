@@ -60,8 +60,10 @@ type recipe struct {
 	blocks   []string
 }
 
-// This test is not parallel, because installing the provider's kinds restarts the controller manager.
+// This test is not parallel, because it restarts the operator with webhooks, and installing the
+// provider's kinds restarts the controller manager.
 func TestRefactoringGuide(t *testing.T) {
+	serveWebhooks(framework.New(t))
 	env, bin := framework.New(t), t.TempDir()
 	_, err := framework.Build(t.Context(), bin, "./cmd/kubectl-crosswatch")
 	env.Must(err)
