@@ -5,6 +5,7 @@ package manifest
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -15,19 +16,18 @@ import (
 	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/kustomize/kyaml/filesys"
 )
 
 // addKustomizations adds the output of each kustomization file that no other one includes. It
 // returns the real paths of all included files.
-func (r *Repository) addKustomizations(paths []string) sets.Set[string] {
+func (r *Repository) addKustomizations(within boundary, paths []string) sets.Set[string] {
 	outputs := map[string][]byte{}
 	errs := map[string]error{}
 	included := sets.New[string]()
 	// A base need not build on its own, so its error counts only if no working overlay includes it.
 	working := sets.New[string]()
 	for _, path := range paths {
-		disk := recordingDisk{FileSystem: filesys.MakeFsOnDisk(), read: sets.New[string]()}
+		disk := newConfinedDisk(within)
 		outputs[path], errs[path] = build(disk, path)
 		r.built.Insert(disk.read.UnsortedList()...)
 		inputs := disk.read.Delete(realPath(path)).UnsortedList()
@@ -51,7 +51,12 @@ func isKustomization(path string) bool {
 	return slices.Contains(konfig.RecognizedKustomizationFileNames(), filepath.Base(path))
 }
 
-func (r *Repository) findNested(kustomization string) {
+type nestedKustomization struct {
+	path   string
+	within boundary
+}
+
+func (r *Repository) findNested(within boundary, kustomization string) {
 	dir := filepath.Dir(kustomization)
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
 		path := filepath.Join(dir, name)
@@ -59,7 +64,7 @@ func (r *Repository) findNested(kustomization string) {
 			return fs.SkipDir
 		}
 		if isKustomization(path) && path != kustomization {
-			r.nested = append(r.nested, path)
+			r.nested = append(r.nested, nestedKustomization{path, within})
 		}
 		return err
 	})
@@ -71,24 +76,29 @@ func (r *Repository) findNested(kustomization string) {
 // Unlisted returns the nested kustomization files that no other one includes, unless other has a
 // nested one with the same output. They may be unused, or a GitOps tool may apply them separately.
 func (r *Repository) Unlisted(other *Repository) []string {
-	unlisted := slices.DeleteFunc(slices.Clone(r.nested), func(path string) bool { return r.built.Has(realPath(path)) })
+	unlisted := slices.DeleteFunc(slices.Clone(r.nested), func(k nestedKustomization) bool { return r.built.Has(realPath(k.path)) })
 	if len(unlisted) == 0 {
 		return nil
 	}
-	outputOf := func(path string) string {
-		output, _ := build(filesys.MakeFsOnDisk(), path) // One that does not build applies nothing.
-		return string(output)
-	}
 	known := sets.New("")
-	for _, path := range other.nested {
-		known.Insert(outputOf(path))
+	for _, k := range other.nested {
+		output, _ := build(newConfinedDisk(k.within), k.path)
+		known.Insert(string(output))
 	}
-	return slices.DeleteFunc(unlisted, func(path string) bool { return known.Has(outputOf(path)) })
+	var paths []string
+	for _, k := range unlisted {
+		// One that does not build applies nothing, but a GitOps tool may have a wider boundary.
+		output, err := build(newConfinedDisk(k.within), k.path)
+		if errors.Is(err, errOutside) || !known.Has(string(output)) {
+			paths = append(paths, k.path)
+		}
+	}
+	return paths
 }
 
 // build returns a YAML stream. It is empty for a Component, which only modifies other kustomizations.
-func build(disk filesys.FileSystem, path string) ([]byte, error) {
-	data, err := os.ReadFile(path)
+func build(disk *confinedDisk, path string) ([]byte, error) {
+	data, err := disk.within.readFile(path)
 	if err != nil {
 		return nil, err
 	}
@@ -99,23 +109,17 @@ func build(disk filesys.FileSystem, path string) ([]byte, error) {
 	if kustomization.Kind == types.ComponentKind {
 		return nil, nil
 	}
+	if err := forbidLocalClones(); err != nil {
+		return nil, err
+	}
 	options := krusty.MakeDefaultOptions()
 	options.LoadRestrictions = types.LoadRestrictionsNone // GitOps tools can allow files outside the directory.
 	resources, err := krusty.MakeKustomizer(options).Run(disk, realPath(filepath.Dir(path)))
+	if disk.refusal != nil {
+		return nil, disk.refusal
+	}
 	if err != nil {
 		return nil, err
 	}
 	return resources.AsYaml()
-}
-
-// A recordingDisk records the real paths of the files that kustomize reads.
-type recordingDisk struct {
-	filesys.FileSystem
-
-	read sets.Set[string]
-}
-
-func (d recordingDisk) ReadFile(path string) ([]byte, error) {
-	d.read.Insert(realPath(path))
-	return d.FileSystem.ReadFile(path)
 }

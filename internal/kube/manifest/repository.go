@@ -29,7 +29,7 @@ type Repository struct {
 
 	encoded sets.Set[string]
 	// nested has the kustomization files below another kustomization's directory.
-	nested []string
+	nested []nestedKustomization
 	// built has the real paths of the files that the added kustomizations have read.
 	built sets.Set[string]
 	// excluded has the real paths that the search of a directory skips.
@@ -40,6 +40,9 @@ type Repository struct {
 // directory recursively for kustomizations and for YAML and JSON files with manifests, and omits
 // those that a kustomization includes. The search skips the excluded paths, such as a checkout of
 // another commit. It fails only if one of the paths cannot be opened.
+//
+// Links and kustomizations can refer only to remote URLs, and to files in the path's Git work tree
+// or, without one, in its directory. Building a kustomization sets GIT_ALLOW_PROTOCOL if it is unset.
 func ReadRepository(stdin io.Reader, paths, excluded []string) (*Repository, error) {
 	r := &Repository{encoded: sets.New[string](), built: sets.New[string](), excluded: sets.New[string]()}
 	for _, path := range excluded {
@@ -58,7 +61,13 @@ func (r *Repository) addPath(stdin io.Reader, path string) error {
 		r.add(stdinName, readDocuments(stdin))
 		return nil
 	}
-	file, err := os.Open(path)
+	if path == "" {
+		return errors.New("the path is empty")
+	}
+	if err := checkArgument(path); err != nil {
+		return err
+	}
+	file, err := os.Open(filepath.Clean(path))
 	if err != nil {
 		return err
 	}
@@ -70,7 +79,7 @@ func (r *Repository) addPath(stdin io.Reader, path string) error {
 	case info.IsDir():
 		r.addDirectory(path)
 	case isKustomization(path):
-		r.addKustomizations([]string{path})
+		r.addKustomizations(boundaryOf(filepath.Dir(path)), []string{path})
 	default:
 		r.add(path, readDocuments(file))
 	}
@@ -78,23 +87,24 @@ func (r *Repository) addPath(stdin io.Reader, path string) error {
 }
 
 func (r *Repository) addDirectory(dir string) {
-	found := &search{visited: sets.New[string](), excluded: r.excluded}
+	within := boundaryOf(dir)
+	found := &search{within: within, visited: sets.New[string](), excluded: r.excluded}
 	found.visit(dir)
 	r.Errors = append(r.Errors, found.errs...)
 	for _, path := range found.kustomizations {
-		r.findNested(path)
+		r.findNested(within, path)
 	}
-	included := r.addKustomizations(found.kustomizations)
+	included := r.addKustomizations(within, found.kustomizations)
 	for _, path := range found.files {
 		if !included.Has(realPath(path)) {
-			r.addIfManifest(path)
+			r.addIfManifest(within, path)
 		}
 	}
 }
 
 // addIfManifest ignores the files of other tools, such as workflows and Helm values.
-func (r *Repository) addIfManifest(path string) {
-	data, err := os.ReadFile(path)
+func (r *Repository) addIfManifest(within boundary, path string) {
+	data, err := within.readFile(path)
 	if err != nil {
 		r.Errors = append(r.Errors, err)
 		return
@@ -144,6 +154,7 @@ func (r *Repository) addObject(object *unstructured.Unstructured) error {
 
 // A search finds the files below a directory. Unlike filepath.WalkDir, it follows symbolic links.
 type search struct {
+	within         boundary
 	files          []string
 	kustomizations []string
 	errs           []error
@@ -152,10 +163,14 @@ type search struct {
 }
 
 func (s *search) visit(dir string) {
-	if s.visited.Has(realPath(dir)) || filepath.Base(dir) == ".git" {
+	if s.visited.Has(realPath(dir)) || filepath.Base(dir) == gitDir {
 		return
 	}
 	s.visited.Insert(realPath(dir))
+	if _, err := s.within.resolve(dir); err != nil {
+		s.errs = append(s.errs, err)
+		return
+	}
 	// A kustomization decides which of the files below it are applied.
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		if path := filepath.Join(dir, name); isFile(path) {
@@ -187,15 +202,4 @@ func (s *search) visit(dir string) {
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && !info.IsDir()
-}
-
-// realPath is equal for all paths to one existing file.
-func realPath(path string) string {
-	if absolute, err := filepath.Abs(path); err == nil {
-		path = absolute
-	}
-	if resolved, err := filepath.EvalSymlinks(path); err == nil {
-		return resolved
-	}
-	return path
 }

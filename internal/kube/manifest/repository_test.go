@@ -11,8 +11,9 @@ import (
 	"testing/fstest"
 )
 
+type files = map[string]string
+
 func TestReadRepository(t *testing.T) {
-	type files = map[string]string
 	overlays := files{
 		"base/kustomization.yaml":   "resources: [a.yaml]",
 		"base/a.yaml":               pod("a"),
@@ -53,7 +54,7 @@ func TestReadRepository(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			tree := fstest.MapFS{}
+			tree := fstest.MapFS{".git/HEAD": {}}
 			for path, content := range tc.files {
 				tree[path] = &fstest.MapFile{Data: []byte(content)}
 			}
