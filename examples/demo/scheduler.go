@@ -159,8 +159,8 @@ func (d *demo) showDependencies() action {
 		d.shell("kubectl crosswatch dependents inferencecluster/west", 0,
 			"ModelDeployment/chat (team-a) Requires", "ModelDeployment/embed (team-b) Requires"),
 		d.servePortForwarding,
-		d.shell("kubectl crosswatch diff --delete inferencecluster/west", exitDestructive,
-			"--- InferenceCluster/west", "~~~ ModelReplica/chat-1", "~~~ ModelReplica/embed-0", "- spec.clusterName: west"),
+		d.shell("kubectl crosswatch diff --delete inferencecluster/west", 0,
+			"--- InferenceCluster/west", "~~~ ModelReplica/chat-1", "~~~ ModelReplica/embed-0", "~~~ ModelServer/chat-1", "- spec.clusterName: west"),
 		d.expectAllScheduled(), // the preview has moved no replica
 	)
 }
