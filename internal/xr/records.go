@@ -4,6 +4,8 @@
 package xr
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"strings"
 
@@ -21,10 +23,20 @@ type Records struct {
 	Deletions []Deletion `json:"deletions,omitempty"`
 	// HealthLostAt is when the Healthy condition last stopped being True.
 	HealthLostAt metav1.MicroTime `json:"healthLostAt,omitzero"`
+	// Namespaces has the NamespaceRecord of each namespaced resource of a cluster-scoped XR. Once it
+	// has entries, it is never emptied.
+	Namespaces []string `json:"namespaces,omitempty"`
 	// ProtectedData is what deleting the XR would destroy. An admission policy reads it.
 	ProtectedData ProtectedData `json:"protectedData,omitzero"`
 	// Revision is set only while the XR's Composition has a RolloutPolicy.
 	Revision RevisionRecord `json:"revision,omitzero"`
+}
+
+// NamespaceRecord stands for the fact that the pipeline has put a resource in a namespace. It is a
+// hash, because tenants can read the records in their claims.
+func NamespaceRecord(resourceName, namespace string) string {
+	sum := sha256.Sum256([]byte(namespace + "/" + resourceName))
+	return hex.EncodeToString(sum[:8])
 }
 
 // ProtectedData summarizes protected resources, at any depth.

@@ -22,7 +22,7 @@ import (
 
 // volatileFields differ between two runs of one scenario. Messages list objects by their generated names,
 // and the example provider reports the path of a temporary directory.
-var volatileFields = sets.New("managedFields", "resourceVersion", "generation", "observedGeneration", "message", "id", "password", "path", "endpoint",
+var volatileFields = sets.New("namespaces", "managedFields", "resourceVersion", "generation", "observedGeneration", "message", "id", "password", "path", "endpoint",
 	"lastHandledReconcileAt", v1.AnnotationReconcileRequestedAt, v1.AnnotationPrune)
 
 // volatileText matches UIDs, times and hashes.

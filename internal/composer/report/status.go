@@ -296,6 +296,9 @@ func (w *writer) records(healthy commonv1.Condition) xr.Records {
 	if w.Plan.Deletions == nil {
 		return r
 	}
+	if namespaces := w.namespaceRecords(); len(namespaces) > 0 {
+		r.Namespaces = namespaces
+	}
 	l := hold.Listing{Stored: r.Deletions, Decision: w.Plan.Deletions.Decision, GracePeriod: w.Job.GracePeriod}
 	for _, o := range w.Observed.Own() {
 		if !o.IsTerminating() && !w.Results.HasDeleted(o) {
@@ -304,6 +307,18 @@ func (w *writer) records(healthy commonv1.Condition) xr.Records {
 	}
 	r.Deletions = l.Deletions()
 	return r
+}
+
+func (w *writer) namespaceRecords() (records []string) {
+	if w.Job.Scope == v1.ScopeNamespaced {
+		return nil
+	}
+	for _, res := range w.Plan.Apply {
+		if res.Ref.Namespace != "" && res.OtherNamespace == "" {
+			records = append(records, xr.NamespaceRecord(res.Name, res.Ref.Namespace))
+		}
+	}
+	return records
 }
 
 // holds returns the value of status.deletionHolds. An incomplete pipeline leaves it unchanged.

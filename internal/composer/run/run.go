@@ -48,6 +48,13 @@ func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevi
 			done, err = naming.Accept(desired.Pipeline.Desired, err)
 		}
 	}
+	if err == nil {
+		err = naming.CheckNamespaces(desired.Pipeline.Desired, func(observed *fnv1.State) (*fnv1.State, error) {
+			out, err := env.Run(ctx, revision.Spec.Pipeline, observed)
+			desired.Pipeline.DependOn(out)
+			return out.Desired, out.Secrets.Error(err)
+		})
+	}
 	desired.Status.Conditions = desired.Pipeline.Conditions
 	if err != nil {
 		return state, desired, err

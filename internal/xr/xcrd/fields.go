@@ -100,6 +100,11 @@ func records() extv1.JSONSchemaProps {
 			Items:       &extv1.JSONSchemaPropsOrArray{Schema: &deletion},
 		},
 		"healthLostAt": {Type: "string", Description: "When the Healthy condition last stopped being True."},
+		"namespaces": {
+			Type:        "array",
+			Description: "Hashes that tie the resources of a cluster-scoped XR to their namespaces.",
+			Items:       &extv1.JSONSchemaPropsOrArray{Schema: &extv1.JSONSchemaProps{Type: "string"}},
+		},
 		"protectedData": object("The protected resources that deleting the XR would destroy. If there are any, its deletion needs a confirmation.", nil,
 			map[string]extv1.JSONSchemaProps{
 				"count":     {Type: "integer"},

@@ -147,10 +147,10 @@ func (a *attacker) startRound(name string) {
 	a.round = name
 	a.switchable = []*unstructured.Unstructured{
 		a.AddClaim(name+"-db", spec()), a.AddClaim(name+"-deep", spec()+", nested: true"), a.AddApp(name+"-app", spec()),
+		a.AddClaim(name+"-echo", spec()+", echo: true"),
 	}
-	// A pipeline that repeats the observed namespace is safe only while its resources exist. See security.md.
-	a.WaitReady(a.AddClaim(name+"-echo", "app: true, admin: true, echo: true"))
-	a.WaitOwnPassword(name+"-db", name+"-deep-copy", name+"-app-copy")
+	a.WaitReady(a.AddClaim(name+"-both", "app: true, admin: true, echo: true"))
+	a.WaitOwnPassword(name+"-db", name+"-echo", name+"-deep-copy", name+"-app-copy")
 	a.Settle(a.platform.Namespace)
 }
 

@@ -4,12 +4,15 @@
 package scenarios
 
 import (
+	"fmt"
+	"path"
 	"testing"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/tenanttest"
 )
 
 const configMapIn = "{apiVersion: v1, kind: ConfigMap, metadata: {namespace: %s, name: %s}, data: {value: %s}}"
@@ -75,4 +78,28 @@ func TestObjectCannotPoseAsAResourceOfAnotherNamespace(t *testing.T) {
 			env.ExpectField(object, tc.name, "data", "value")
 		}
 	})
+}
+
+// The restart shows that the proof is stored.
+func TestRepeatedNamespaceDoesNotRedirectANewResource(t *testing.T) {
+	for annotation, forged := range map[string]string{v1.AnnotationCompositionResourceName: "admin", v1.AnnotationSharedResourceNames: `'["admin"]'`} {
+		t.Run(path.Base(annotation), func(t *testing.T) {
+			framework.ExclusiveScenario(t, func(t *testing.T) {
+				platform := tenanttest.NewPlatform(t)
+				tenant := platform.AddTenant()
+				claim := tenant.AddClaim("db", "app: true, echo: true")
+				tenant.WaitReady(claim)
+				app := &tenant.Claimed(tenanttest.SecretKind)[0]
+				tenant.Must(tenant.Edit(claim, "spec: {app: false}"))
+				tenant.WaitField(tenant.XROf(claim), false, "spec", "app")
+				tenant.Settle(platform.Namespace)
+				tenant.Cluster.Operator.RestartAfter(func() {
+					tenant.Must(tenant.Edit(app, fmt.Sprintf("metadata: {annotations: {%s: %s}}", annotation, forged)))
+					tenant.Must(tenant.Edit(claim, "spec: {admin: true}"))
+				})
+				tenant.WaitSyncError(tenant.XROf(claim), platform.Namespace, app.GetName())
+				tenant.ExpectField(app, tenanttest.EncodedMarker(tenant.Namespace), "data", "password")
+			})
+		})
+	}
 }
