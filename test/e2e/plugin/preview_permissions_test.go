@@ -7,6 +7,7 @@ package plugin
 
 import (
 	"encoding/json"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -98,6 +99,35 @@ func (c *rehearsalCluster) checkShippedRole(t *testing.T) {
 	if len(patches) != 1 {
 		t.Errorf("got %d forbidden patches for three Apps, want one", len(patches))
 	}
+}
+
+// checkSetupStep runs the first command of the guide. It needs the roles of checkShippedRole.
+func (c *rehearsalCluster) checkSetupStep(t *testing.T) {
+	guide, err := os.ReadFile(framework.Path("docs/plugin/diff.md"))
+	framework.Must(t, err)
+	_, blocks, _ := strings.Cut(string(guide), "```sh\n")
+	pipe := regexp.MustCompile(`^kubectl (.+) \|\s+kubectl crosswatch (.+)`).FindStringSubmatch(blocks)
+	if pipe == nil {
+		t.Fatal("the first command of the guide does not pipe kubectl into the plugin")
+	}
+	r := newPluginRunner(t, c.plane, "shop")
+	r.stdin = c.output(strings.Fields(pipe[1])...)
+	command := strings.Replace(pipe[2], "platform", "testdata/sample/main/platform", 1)
+
+	r.expect(command+" --as="+diffUser, cli.ExitOK, "Verdict: changes\n", "0 removed, 1 added, 0 modified")
+	r.expect(command+" --as=viewer", cli.ExitIncomplete, "you lack these permissions", "pods/portforward")
+	c.setEndpoint("dns:///missing.crossplane-system:9443")
+	defer c.setEndpoint("dns:///render.crossplane-system:9443")
+	r.expect(command+" --as="+diffUser, cli.ExitIncomplete, `function "render"`)
+}
+
+func (c *rehearsalCluster) checkIssuer(t *testing.T) {
+	guide, err := os.ReadFile(framework.Path("docs/plugin/diff.md"))
+	framework.Must(t, err)
+	for _, command := range regexp.MustCompile(`create \w+ preview-issuer .*`).FindAllString(string(guide), -1) {
+		c.kubectl(strings.Fields(command)...)
+	}
+	c.eventually("create", "token", "crosswatch-diff", "-n", installation.Namespace, "--duration=10m", "--as=preview-issuer")
 }
 
 // checkMissingPermissions grants what one run names, and expects the next run to be complete.

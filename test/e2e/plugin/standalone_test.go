@@ -130,6 +130,8 @@ func TestDiffPredictsEitherEngine(t *testing.T) { //nolint:tparallel // The engi
 	}
 
 	t.Run("the shipped role previews Crossplane", c.checkShippedRole)
+	t.Run("the guide's first step finds a broken setup", c.checkSetupStep)
+	t.Run("the guide's issuer can request a token", c.checkIssuer)
 	t.Run("missing permissions are named together", c.checkMissingPermissions)
 
 	framework.Must(t, rehearsal.VerifyAudit(c.audit))

@@ -21,6 +21,13 @@ metadata: {name: reader}
 roleRef: {kind: ClusterRole, name: reader}
 subjects: [{kind: User, name: reader}]
 ---
+# The user "viewer" may read what the shipped role reads, but cannot forward ports.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: viewer}
+roleRef: {kind: ClusterRole, name: crosswatch-diff}
+subjects: [{kind: User, name: viewer}]
+---
 # This denial has the status code and the words of a missing permission.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
