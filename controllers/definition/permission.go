@@ -116,7 +116,7 @@ func (r *reconciler) ensureWebhook(ctx context.Context, xrs *kind) error {
 	}
 	err = &accessError{
 		reason:  commonv1.ReasonReconcileError,
-		message: "the admission webhook for protected data is not registered yet: check that the default shard is running, and see its leader's log",
+		message: "the admission webhook for protected data is not registered yet: check that the default shard is running and see its leader's log, or disable the webhooks",
 	}
 	r.denials.observe(xrs.id(), err)
 	return err
