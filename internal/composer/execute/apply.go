@@ -95,7 +95,7 @@ func (e *executor) apply(ctx context.Context) error {
 		if t.err == nil {
 			t.err = res.Conflict
 		}
-		t.deferred = res.OtherNamespace != ""
+		t.deferred = res.IsMisplaced()
 		tasks[res] = t
 		if t.err == nil && res.SameAs == nil && !t.deferred {
 			stage := e.stageOf(t)

@@ -4,14 +4,16 @@
 package identity
 
 import (
-	"fmt"
+	"errors"
 	"maps"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -54,27 +56,24 @@ func dropContested(s *model.State, v view) {
 	}
 }
 
-// CheckNamespaces must follow the last run, whose desired state it receives. It runs the pipeline
-// without the objects that it has only ever observed, and that the XR's records do not list in their
-// namespace. Those are rare: their names were moved or forged, or a write of the status has failed.
+// FindImpostors sets the state's Impostors. It must follow the last run, whose desired state it receives.
 //
-// An XR without such records trusts its objects once, as after a takeover or a restore.
-func (n *Naming) CheckNamespaces(desired *fnv1.State, run func(observed *fnv1.State) (*fnv1.State, error)) error {
-	if n.state.Scope == v1.ScopeNamespaced {
-		return nil
-	}
-	recorded := sets.New(n.state.XR.Records().Namespaces...)
-	isUnproven := func(name string, o *model.Observation) bool {
-		_, ranUnobserved := n.state.UnobservedNamespaces[name]
-		needsProof := recorded.Len() > 0 && o.Ref.Namespace != "" && desired.GetResources()[name] != nil
-		return needsProof && !ranUnobserved && !recorded.Has(xr.NamespaceRecord(name, o.Ref.Namespace))
-	}
-	// A staged pipeline desires a resource only once it observes an earlier one, so this repeats.
+// If the XR's records do not list an observed object's resource in the object's namespace, the pipeline
+// must desire the same namespace in a run that does not observe it. That is rare: the name was
+// forged, or a write of the status has failed.
+func (n *Naming) FindImpostors(desired *fnv1.State, run func(observed *fnv1.State) (*fnv1.State, error)) error {
 	all := n.view
+	suspects := n.unrecorded(desired)
+	n.state.Impostors = suspects
+	// A staged pipeline desires a resource only once it observes an earlier one, so this repeats.
 	for {
+		maps.DeleteFunc(suspects, func(name string, _ *model.Observation) bool {
+			namespace, ran := n.state.UnobservedNamespaces[name]
+			return ran && namespace == identifyingFields(desired.GetResources()[name]).GetNamespace()
+		})
 		proven := maps.Clone(all)
-		maps.DeleteFunc(proven, isUnproven)
-		if len(proven) == len(all) || len(proven) == len(n.view) {
+		maps.DeleteFunc(proven, func(name string, _ *model.Observation) bool { return suspects[name] != nil })
+		if len(suspects) == 0 || len(proven) == len(n.view) {
 			return nil
 		}
 		n.view = proven
@@ -83,9 +82,33 @@ func (n *Naming) CheckNamespaces(desired *fnv1.State, run func(observed *fnv1.St
 			return err
 		}
 		unobserved, err := run(observed)
+		if errors.As(err, new(*pipeline.FatalError)) {
+			return nil // The run proves nothing.
+		}
 		if err != nil {
-			return fmt.Errorf("cannot check the namespaces of renamed resources in a run that does not observe them: %w", err)
+			return err
 		}
 		n.recordNamespaces(unobserved.GetResources())
 	}
+}
+
+// unrecorded returns the namespaced objects of desired resources that the XR's records do not cover.
+// An XR without records trusts its objects, as after a takeover or a restore.
+func (n *Naming) unrecorded(desired *fnv1.State) view {
+	if n.state.Scope == v1.ScopeNamespaced {
+		return nil
+	}
+	records := sets.New(n.state.XR.Records().Namespaces...)
+	found := view{}
+	for name, o := range n.view {
+		if records.Len() == 0 || o.Ref.Namespace == "" || desired.GetResources()[name] == nil {
+			continue
+		}
+		isRecorded := func(as string) bool { return records.Has(xr.NamespaceRecord(as, o.Ref.Namespace)) }
+		wasMoved := func(from string) bool { return isRecorded(from) && slices.Contains(n.mover.moves.Chain(from), name) }
+		if !isRecorded(name) && !slices.ContainsFunc(o.Former, wasMoved) {
+			found[name] = o
+		}
+	}
+	return found
 }

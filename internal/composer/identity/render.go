@@ -156,6 +156,7 @@ func (d *renderer) renderOne(name string, object *unstructured.Unstructured, obs
 		Ready:     d.Desired[name].GetReady() == fnv1.Ready_READY_TRUE,
 	}
 	res.OtherNamespace = d.otherNamespace(res, requestedNamespace)
+	res.Impostor = d.State.Impostors[name]
 	return res, nil
 }
 

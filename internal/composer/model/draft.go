@@ -37,9 +37,14 @@ type Resource struct {
 	// Requested is the metadata.name that the pipeline returned.
 	Requested string
 	// OtherNamespace is the namespace that the pipeline desires, if the resource's existing object is
-	// not in it. The resource must then not be applied.
+	// not in it.
 	OtherNamespace string
+	// Impostor is the resource's entry in State.Impostors, or nil.
+	Impostor *Observation
 }
+
+// IsMisplaced reports whether the resource must not be applied, because another tenant might read it.
+func (r *Resource) IsMisplaced() bool { return r.OtherNamespace != "" || r.Impostor != nil }
 
 // Status is the desired status of an XR.
 type Status struct {

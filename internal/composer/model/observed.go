@@ -89,7 +89,7 @@ func (o *Observed) Overwrites(resources []*Resource) (found []Overwrite) {
 		if u.Observed != nil {
 			u.Live = u.Observed.Object
 		}
-		if u.Live != nil && res.Err == nil && res.Conflict == nil && res.SameAs == nil && res.OtherNamespace == "" && IsCustom(res.Ref) {
+		if u.Live != nil && res.Err == nil && res.Conflict == nil && res.SameAs == nil && !res.IsMisplaced() && IsCustom(res.Ref) {
 			found = append(found, u)
 		}
 	}

@@ -63,7 +63,7 @@ func (p *Plan) IsFinal() bool { return p.Deletions != nil }
 // Applied returns the resources for which a request may be sent, including the connection Secret.
 func (p *Plan) Applied() []*Resource {
 	return slices.DeleteFunc(append(slices.Clone(p.Apply), p.Secret), func(res *Resource) bool {
-		return res == nil || res.Err != nil || res.Conflict != nil || res.SameAs != nil || res.OtherNamespace != ""
+		return res == nil || res.Err != nil || res.Conflict != nil || res.SameAs != nil || res.IsMisplaced()
 	})
 }
 

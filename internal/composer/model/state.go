@@ -44,6 +44,9 @@ type State struct {
 	// UnobservedNamespaces has, by resource name, the namespace that the pipeline desired in its last
 	// run that did not observe the resource. An identity.Naming sets it.
 	UnobservedNamespaces map[string]string
+	// Impostors has the objects that may only pose as the resources under whose names the pipeline
+	// observed them. An identity.Naming sets it.
+	Impostors map[string]*Observation
 }
 
 // An Observation is a composed resource that exists.

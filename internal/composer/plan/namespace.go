@@ -18,16 +18,21 @@ import (
 func (p *planner) checkNamespaces() (warnings []pipeline.Result, _ error) {
 	var refusals []error
 	for _, res := range p.Apply {
-		if res.OtherNamespace == "" {
+		if !res.IsMisplaced() {
 			continue
 		}
 		mismatch := fmt.Sprintf("resource %q: the pipeline desires namespace %q, but the resource matches the existing %s", res.Name, res.OtherNamespace, res.Ref)
+		existing := res.Ref
+		if res.OtherNamespace == "" {
+			existing = res.Impostor.Ref
+			mismatch = fmt.Sprintf("resource %q: the pipeline desires namespace %q only because the existing %s has this resource name", res.Name, existing.Namespace, existing)
+		}
 		if p.Job.XR.IsDeleting() {
 			warnings = append(warnings, pipeline.Warningf(identity.ReasonRenameIgnored, "%s, so the teardown skips its update", mismatch))
 			continue
 		}
 		message := fmt.Sprintf("%s: revert the change to the namespace or to the resource names in that object's annotations, "+
-			"or delete the object and its data with `kubectl delete %s`", mismatch, model.KubectlTarget(res.Ref))
+			"or delete the object and its data with `kubectl delete %s`", mismatch, model.KubectlTarget(existing))
 		refusals = append(refusals, redact.SafeError(p.Desired.Pipeline.Secrets.TextExcept(message, p.PublicNames()...)))
 	}
 	return warnings, guard.Refuse(refusals)

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -296,7 +297,7 @@ func (w *writer) records(healthy commonv1.Condition) xr.Records {
 	if w.Plan.Deletions == nil {
 		return r
 	}
-	if namespaces := w.namespaceRecords(); len(namespaces) > 0 {
+	if namespaces := w.namespaceRecords(r.Namespaces); len(namespaces) > 0 {
 		r.Namespaces = namespaces
 	}
 	l := hold.Listing{Stored: r.Deletions, Decision: w.Plan.Deletions.Decision, GracePeriod: w.Job.GracePeriod}
@@ -309,16 +310,24 @@ func (w *writer) records(healthy commonv1.Condition) xr.Records {
 	return r
 }
 
-func (w *writer) namespaceRecords() (records []string) {
+// namespaceRecords also keeps the records of undesired objects and of former names, which a revert needs.
+func (w *writer) namespaceRecords(stored []string) []string {
 	if w.Job.Scope == v1.ScopeNamespaced {
 		return nil
 	}
-	for _, res := range w.Plan.Apply {
-		if res.Ref.Namespace != "" && res.OtherNamespace == "" {
-			records = append(records, xr.NamespaceRecord(res.Name, res.Ref.Namespace))
+	claimed := sets.New[string]()
+	for _, o := range w.Observed.Composed {
+		for _, name := range append([]string{o.Name}, o.Former...) {
+			claimed.Insert(xr.NamespaceRecord(name, o.Ref.Namespace))
 		}
 	}
-	return records
+	records := claimed.Intersection(sets.New(stored...))
+	for _, res := range w.Plan.Apply {
+		if res.Ref.Namespace != "" && !res.IsMisplaced() {
+			records.Insert(xr.NamespaceRecord(res.Name, res.Ref.Namespace))
+		}
+	}
+	return sets.List(records)
 }
 
 // holds returns the value of status.deletionHolds. An incomplete pipeline leaves it unchanged.

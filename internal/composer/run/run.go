@@ -49,7 +49,7 @@ func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevi
 		}
 	}
 	if err == nil {
-		err = naming.CheckNamespaces(desired.Pipeline.Desired, func(observed *fnv1.State) (*fnv1.State, error) {
+		err = naming.FindImpostors(desired.Pipeline.Desired, func(observed *fnv1.State) (*fnv1.State, error) {
 			out, err := env.Run(ctx, revision.Spec.Pipeline, observed)
 			desired.Pipeline.DependOn(out)
 			return out.Desired, out.Secrets.Error(err)

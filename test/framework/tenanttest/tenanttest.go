@@ -46,6 +46,7 @@ func EncodedMarker(namespace string) string {
 //   - admin: the Secret "admin", in the platform's namespace, if the XR is cluster-scoped
 //   - named: those Secrets are called <XR or claim>-<resource name>, instead of having generated names
 //   - echo: they repeat the observed name and namespace, as in function-patch-and-transform
+//   - keep: the Secret with this resource name is desired while it is observed, as in function-sequencer
 //   - child: the App <XR or claim>-child in the tenant's namespace. Its connection details are passed on to
 //     the Secret <XR or claim>-copy, and to the claim.
 //   - nested: a claim's XR leaves all of that to a ClusterApp
@@ -96,7 +97,9 @@ func (p Platform) compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRespon
 			stored := unstructured.Unstructured{Object: observed}
 			metadata = object{"namespace": stored.GetNamespace(), "name": stored.GetName()}
 		}
-		if spec[name] == true {
+		_, exists := respond.ObservedComposed(req, name)
+		isKept := exists && spec["keep"] == name
+		if spec[name] == true || isKept {
 			desire(name, SecretKind, metadata, "data", object{"password": EncodedMarker(namespace)})
 		}
 	}

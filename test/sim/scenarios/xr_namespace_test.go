@@ -4,9 +4,9 @@
 package scenarios
 
 import (
-	"fmt"
-	"path"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -82,23 +82,38 @@ func TestObjectCannotPoseAsAResourceOfAnotherNamespace(t *testing.T) {
 
 // The restart shows that the proof is stored.
 func TestRepeatedNamespaceDoesNotRedirectANewResource(t *testing.T) {
-	for annotation, forged := range map[string]string{v1.AnnotationCompositionResourceName: "admin", v1.AnnotationSharedResourceNames: `'["admin"]'`} {
-		t.Run(path.Base(annotation), func(t *testing.T) {
+	const renamed = v1.AnnotationCompositionResourceName + ": admin"
+	for name, tc := range map[string]struct {
+		kind             schema.GroupVersionKind
+		annotation, spec string
+	}{
+		"Name":         {tenanttest.SecretKind, renamed, "admin: true"},
+		"SharedName":   {tenanttest.SecretKind, v1.AnnotationSharedResourceNames + `: '["admin"]'`, "admin: true"},
+		"AnotherKind":  {framework.AppKind, renamed, "admin: true"},
+		"OnlyObserved": {tenanttest.SecretKind, renamed, "keep: admin"},
+	} {
+		t.Run(name, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {
 				platform := tenanttest.NewPlatform(t)
 				tenant := platform.AddTenant()
-				claim := tenant.AddClaim("db", "app: true, echo: true")
+				claim := tenant.AddClaim("db", "app: true, child: true, echo: true")
 				tenant.WaitReady(claim)
-				app := &tenant.Claimed(tenanttest.SecretKind)[0]
-				tenant.Must(tenant.Edit(claim, "spec: {app: false}"))
+				impostor := tenant.Object(tc.kind, "db-child")
+				if tc.kind == tenanttest.SecretKind {
+					impostor.SetName("db-copy")
+				}
+				tenant.WaitOwnPassword("db-copy")
+				tenant.Must(tenant.Edit(claim, "spec: {app: false, child: false}"))
 				tenant.WaitField(tenant.XROf(claim), false, "spec", "app")
 				tenant.Settle(platform.Namespace)
 				tenant.Cluster.Operator.RestartAfter(func() {
-					tenant.Must(tenant.Edit(app, fmt.Sprintf("metadata: {annotations: {%s: %s}}", annotation, forged)))
-					tenant.Must(tenant.Edit(claim, "spec: {admin: true}"))
+					tenant.Must(tenant.Edit(impostor, "metadata: {annotations: {"+tc.annotation+"}}"))
+					tenant.Must(tenant.Edit(claim, "spec: {"+tc.spec+"}"))
 				})
-				tenant.WaitSyncError(tenant.XROf(claim), platform.Namespace, app.GetName())
-				tenant.ExpectField(app, tenanttest.EncodedMarker(tenant.Namespace), "data", "password")
+				tenant.WaitSyncError(tenant.XROf(claim), impostor.GetName(), "resource names")
+				for _, secret := range tenant.Claimed(tenanttest.SecretKind) {
+					tenant.ExpectField(&secret, tenanttest.EncodedMarker(tenant.Namespace), "data", "password")
+				}
 			})
 		})
 	}
