@@ -5,6 +5,7 @@ package why
 
 import (
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/test/framework/golden"
 )
 
@@ -47,5 +49,14 @@ func TestPrint(t *testing.T) {
 			}
 			golden.Assert(t, name, stdout.String()+stderr.String())
 		})
+	}
+}
+
+func TestWaitForTheTurnIsNoError(t *testing.T) {
+	streams, _, stdout, _ := genericiooptions.NewTestIOStreams()
+	o := &options{Options: cli.NewOptions(streams)}
+	o.printReconcile(v1alpha1.Reconcile{Result: report.ResultYielded}, time.Now())
+	if got := stdout.String(); !strings.Contains(got, "turn to allocate") || strings.Contains(got, "Error") {
+		t.Errorf("got %q, want the wait for the turn and no error", got)
 	}
 }
