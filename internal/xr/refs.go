@@ -44,7 +44,7 @@ func (x XR) SetResourceRefs(refs []Ref) {
 		return
 	}
 	items := make([]any, 0, len(refs))
-	for _, ref := range slices.SortedFunc(slices.Values(refs), compareRefs) {
+	for _, ref := range SortedRefs(refs) {
 		items = append(items, ref.fields())
 	}
 	x.set(items, x.machinery("resourceRefs")...)
@@ -71,11 +71,14 @@ func (r Ref) fields() map[string]any {
 	return fields
 }
 
-func compareRefs(a, b Ref) int {
-	return cmp.Or(
-		strings.Compare(a.APIVersion, b.APIVersion),
-		strings.Compare(a.Kind, b.Kind),
-		strings.Compare(a.Namespace, b.Namespace),
-		strings.Compare(a.Name, b.Name),
-	)
+// SortedRefs returns a copy of refs in Crossplane's order, so that a migration does not rewrite the
+// list. Crossplane 2.3.4 joins the fields without a separator, so BucketPolicy "a" precedes Bucket "a".
+func SortedRefs(refs []Ref) []Ref {
+	key := func(r Ref) string { return r.APIVersion + r.Kind + r.Name + r.Namespace }
+	sorted := slices.Clone(refs)
+	slices.SortFunc(sorted, func(a, b Ref) int {
+		// Name "ab" in namespace "c" has the same key as name "a" in namespace "bc".
+		return cmp.Or(strings.Compare(key(a), key(b)), strings.Compare(a.Name, b.Name))
+	})
+	return sorted
 }

@@ -4,6 +4,7 @@
 package xr
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -219,6 +220,24 @@ func TestSettersReplaceSharedMaps(t *testing.T) {
 			assertEqual(t, "the object whose maps were shared", before.Object, shared.Object)
 		})
 	}
+}
+
+func TestResourceRefsHaveCrossplanesOrder(t *testing.T) {
+	want := []Ref{
+		{APIVersion: "s3.example.org/v1", Kind: "Bucket", Name: "1st"},
+		{APIVersion: "s3.example.org/v1", Kind: "BucketPolicy", Name: "logs"},
+		{APIVersion: "s3.example.org/v1", Kind: "Bucket", Name: "logs"},
+		{APIVersion: "v1", Kind: "Secret", Namespace: "shop", Name: "admin-token"},
+		{APIVersion: "v1", Kind: "Secret", Namespace: "shop", Name: "admin"},
+		{APIVersion: "v1", Kind: "Secret", Namespace: "bank", Name: "user"},
+		{APIVersion: "v1", Kind: "Secret", Namespace: "shop", Name: "user"},
+		{APIVersion: "v1", Kind: "Secret", Namespace: "hop", Name: "users"},
+	}
+	reversed := slices.Clone(want)
+	slices.Reverse(reversed)
+	x := New(decode(t, modern), false)
+	x.SetResourceRefs(reversed)
+	assertEqual(t, "references", want, x.ResourceRefs())
 }
 
 func TestSetResourceRefsDoesNotModifyArgument(t *testing.T) {

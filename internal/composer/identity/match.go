@@ -4,7 +4,6 @@
 package identity
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -118,13 +117,7 @@ func (d *renderer) references(all []dependency.Reference) []xr.Ref {
 			refs = append(refs, d.refTo(ref))
 		}
 	}
-	slices.SortFunc(refs, func(a, b xr.Ref) int {
-		return cmp.Or(
-			cmp.Compare(a.APIVersion, b.APIVersion), cmp.Compare(a.Kind, b.Kind),
-			cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name),
-		)
-	})
-	return refs
+	return xr.SortedRefs(refs)
 }
 
 // unwatchedRefs returns the XR's references to kinds whose lookup failed. Their objects may still
