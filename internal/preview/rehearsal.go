@@ -215,9 +215,14 @@ func (b *Sandbox) withoutDeletedRefs() xr.XR {
 }
 
 // withoutBookkeeping omits the fields of an XR or claim that depend on the time or on other
-// controllers, and the finalizers, which a sandbox does not merge.
+// controllers, and the finalizers, which a sandbox does not merge. It treats resourceRefs as a set,
+// because Crossplane repeats an object that is desired twice, and 2.3.0 does not sort by namespace.
 func withoutBookkeeping(obj *unstructured.Unstructured) map[string]any {
-	view := withoutStatus(obj)
+	x := xr.Of(obj).Fork()
+	if refs := x.ResourceRefs(); len(refs) > 0 {
+		x.SetResourceRefs(slices.Compact(xr.SortedRefs(refs)))
+	}
+	view := withoutStatus(x.Unstructured)
 	status := onlyStatus(obj)["status"].(map[string]any)
 	unstructured.RemoveNestedField(view, "metadata", "finalizers")
 	delete(status, "claimConditionTypes")
