@@ -63,6 +63,9 @@ func Cleanup(ctx context.Context, clients Clients, options Options) error {
 		}
 		failure = errors.Join(failure, err)
 	}
+	for i := range in.xrds {
+		failure = errors.Join(failure, in.returnStatusFields(ctx, &in.xrds[i]))
+	}
 	return failure
 }
 

@@ -17,8 +17,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -299,9 +301,38 @@ func (s *takeover) checkSecondTakeover(before map[string]any) {
 	s.cluster.kubectl("annotate", "-n", crossplaneNamespace, "deployments", providers, "--overwrite", "crosswatch.io/pod-template=managed")
 	clients, err := handback.NewClients(s.cluster.plane.AdminConfig())
 	s.Must(err)
-	s.Must(handback.Cleanup(s.T.Context(), clients, handback.Options{}))
+	s.checkCrossplaneCanApplyStatusAfter(func() { s.Must(handback.Cleanup(s.T.Context(), clients, handback.Options{})) })
 	s.start("third-marker")
 	if diff := cmp.Diff(before, s.snapshot()); diff != "" {
 		s.T.Errorf("the second takeover changed objects (-before +after):\n%s", diff)
 	}
+}
+
+// checkCrossplaneCanApplyStatusAfter lets a third manager create status.connectionDetails, as a restore
+// does, and publishes again as the stopped operator would. Crossplane applies only the conditions.
+func (s *takeover) checkCrossplaneCanApplyStatusAfter(cleanup func()) {
+	s.T.Helper()
+	i := slices.IndexFunc(s.objects, func(o ctrlclient.Object) bool { return o.GetObjectKind().GroupVersionKind().Kind == "XArchive" })
+	x := s.Get(s.objects[i])
+	for _, details := range []string{`null`, `{"lastPublishedTime":"2026-01-01T00:00:00Z"}`} {
+		patch := ctrlclient.RawPatch(types.MergePatchType, []byte(`{"status":{"connectionDetails":`+details+`}}`))
+		s.Must(s.Client.Status().Patch(s.T.Context(), x, patch, ctrlclient.FieldOwner("restore")))
+	}
+	apply := func(status map[string]any) error {
+		status["conditions"] = s.Field(x, "status", "conditions")
+		u := &unstructured.Unstructured{Object: map[string]any{"status": status}}
+		u.SetGroupVersionKind(x.GroupVersionKind())
+		u.SetName(x.GetName())
+		return s.Client.Status().Apply(s.T.Context(), ctrlclient.ApplyConfigurationFromUnstructured(u),
+			ctrlclient.FieldOwner(v1.CompositeFieldManager), ctrlclient.ForceOwnership)
+	}
+	const published = "2026-01-02T00:00:00Z"
+	s.Must(apply(map[string]any{"connectionDetails": map[string]any{"lastPublishedTime": published}, "claimConditionTypes": []any{"Sized"}}))
+	if err := apply(map[string]any{}); !apierrors.IsInvalid(err) {
+		s.T.Fatalf("Crossplane's apply returned %v before the cleanup, want a rejection", err)
+	}
+	cleanup()
+	s.Must(apply(map[string]any{}))
+	s.Eventually("the same publication time", s.HasField(x, published, "status", "connectionDetails", "lastPublishedTime"))
+	s.Eventually("the same condition types", s.HasField(x, []any{"Sized"}, "status", "claimConditionTypes"))
 }
