@@ -20,7 +20,6 @@ import (
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -162,32 +161,6 @@ func (m *migration) checkPermissions(ctx context.Context) error {
 
 func (m *migration) printf(format string, args ...any) {
 	_, _ = fmt.Fprintf(m.Out, format+"\n", args...)
-}
-
-const (
-	pollInterval     = time.Second
-	progressInterval = 20 * time.Second
-)
-
-// await repeats check until it returns nil, and regularly prints its error.
-func (m *migration) await(ctx context.Context, check func(context.Context) error) error {
-	var last error
-	printed := time.Now()
-	err := wait.PollUntilContextCancel(ctx, pollInterval, true, func(ctx context.Context) (bool, error) {
-		err := check(ctx)
-		if ctx.Err() == nil {
-			last = err
-		}
-		if last != nil && time.Since(printed) > progressInterval {
-			m.printf("  Waiting: %v", last)
-			printed = time.Now()
-		}
-		return err == nil, nil
-	})
-	if err != nil {
-		return errors.Join(last, err)
-	}
-	return nil
 }
 
 // outageTimeout limits the reads that follow a failed step, whose own context may have ended.

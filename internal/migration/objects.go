@@ -35,7 +35,10 @@ type selection struct {
 	everywhere bool
 }
 
-var operatorStatus = selection{apiVersion: "crosswatch.io/v1alpha1", kinds: "DependencyWatchStatus"}
+var (
+	operatorStatus = selection{apiVersion: "crosswatch.io/v1alpha1", kinds: "DependencyWatchStatus"}
+	definitions    = selection{apiVersion: "apiextensions.crossplane.io/v2", kinds: "CompositeResourceDefinition"}
+)
 
 // each visits the selected objects until visit fails. A kind that is not served has none.
 func (m *migration) each(ctx context.Context, visit func(*unstructured.Unstructured) error, selections ...selection) error {

@@ -12,13 +12,17 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -125,8 +129,7 @@ func (m *migration) takeInventory(ctx context.Context) (inventory, error) {
 	if err != nil {
 		return nil, err
 	}
-	kinds = append(kinds, selection{apiVersion: "apiextensions.crossplane.io/v2", kinds: "CompositeResourceDefinition"},
-		selection{apiVersion: "v1", kinds: "Secret", names: caSecret})
+	kinds = append(kinds, definitions, selection{apiVersion: "v1", kinds: "Secret", names: caSecret})
 	all := inventory{}
 	composed := sets.New[selection]()
 	visit := func(u *unstructured.Unstructured) error {
@@ -194,6 +197,18 @@ func (before inventory) changes(after inventory) (identity, health []string) {
 	return identity, health
 }
 
+// subjectOf returns the kind, name and UID of the object whose description starts a change.
+func (before inventory) subjectOf(change string) *unstructured.Unstructured {
+	words := strings.Fields(change)
+	namespace, name := path.Split(words[1])
+	u := &unstructured.Unstructured{}
+	u.SetGroupVersionKind(schema.ParseGroupKind(words[0]).WithVersion(""))
+	u.SetNamespace(strings.TrimSuffix(namespace, "/"))
+	u.SetName(name)
+	u.SetUID(types.UID(before[describe(u)]["UID"]))
+	return u
+}
+
 // compare ends the migration. It gives conditions time to recover, but reports a lost object at once.
 func (m *migration) compare(ctx context.Context) error {
 	var identity, health []string
@@ -205,7 +220,7 @@ func (m *migration) compare(ctx context.Context) error {
 		}
 		identity, health = m.record.Inventory.changes(after)
 		if len(identity) == 0 && len(health) > 0 && time.Now().Before(deadline) {
-			return errors.New(health[0])
+			return &pendingError{message: health[0], object: m.record.Inventory.subjectOf(health[0])}
 		}
 		return nil
 	})

@@ -473,7 +473,7 @@ func (r *rollback) awaitResponsive(ctx context.Context) error {
 	return r.await(ctx, func(ctx context.Context) error {
 		return r.each(ctx, func(u *unstructured.Unstructured) error {
 			if condition(u, typeResponsive) == nil && u.GetDeletionTimestamp() == nil {
-				return errors.New("has not been reconciled")
+				return &pendingError{message: "has not been reconciled", object: u}
 			}
 			return nil
 		}, kinds...)

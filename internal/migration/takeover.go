@@ -127,7 +127,8 @@ func (m *migration) awaitConverged(ctx context.Context) error {
 			return fmt.Errorf("the operator has not published its status: %w", err)
 		}
 		if c := condition(status, "Converged"); c["status"] != "True" {
-			return fmt.Errorf("dependencywatchstatus/cluster is not Converged: %q", text(c, "message"))
+			message := fmt.Sprintf("dependencywatchstatus/cluster is not Converged: %q", text(c, "message"))
+			return &pendingError{message: message}
 		}
 		return nil
 	})
