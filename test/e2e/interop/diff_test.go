@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/crosswatch-io/crosswatch/internal/preview"
-	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
 
@@ -135,12 +134,7 @@ func TestDiffPredictsCrossplane(t *testing.T) {
 	r.edit()
 	apply(t, r.expand(r.manifests))
 	waitForOutput(t, r.expand("kubectl wait -n RUN --for=condition=Ready --timeout=10s XRS --all && kubectl get -n RUN secret/orders"), "orders")
-	audit := controlplane.AuditLog{Path: os.Getenv("AUDIT_LOG")}
-	if audit.Path != "" {
-		var err error
-		audit, err = audit.FromNow()
-		must(t, err)
-	}
+	audit := auditFromNow(t)
 	r.diff("-f "+r.file, "no changes")
 	r.diff(r.commit()+asShippedRole, "no changes")
 

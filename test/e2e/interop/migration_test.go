@@ -21,6 +21,7 @@ func TestTakeOverRollBackAndTakeOverAgain(t *testing.T) {
 	p.apply("platform.yaml")
 	p.apply("app.yaml", "CHANNEL", "stable")
 	p.createInstances("crossplane")
+	p.restorePublicationTime("RUN-crossplane-legacy")
 	release := describeRelease(t)
 
 	p.takeOver(func() {
@@ -33,11 +34,13 @@ func TestTakeOverRollBackAndTakeOverAgain(t *testing.T) {
 	apply(t, p.expand("---\n{apiVersion: ops.crossplane.io/v1alpha1, kind: Operation, metadata: {name: RUN}, "+
 		"spec: {mode: Pipeline, retryLimit: 1, pipeline: [{step: one, functionRef: {name: absent}}]}}"))
 	p.run("kubectl wait --for=condition=Stalled --timeout=4m operations.ops.crossplane.io/RUN")
+	defer checkNoInvalidWrites(t, auditFromNow(t))
 	p.keep("the rollback", func() {
 		interrupt(t, rollbackCommand, "Remove Crosswatch")
 		run(t, rollbackCommand)
 	})
 	p.checkNoStaleStatus()
+	p.waitFor("kubectl get xdatabases.RUN.example.org/RUN-crossplane-legacy -o jsonpath={.status.connectionDetails}", "lastPublishedTime")
 	p.run("kubectl delete operations.ops.crossplane.io/RUN")
 	p.checkUsages("crossplane", "crosswatch")
 	p.checkRolledBack(release)
@@ -61,12 +64,25 @@ func (p *platform) createInstances(prefix string) {
 	p.run("kubectl wait -n RUN --for=condition=Ready --timeout=4m usages.protection.crossplane.io --all")
 }
 
-// takeOver runs a takeover, and checks that no pod restarts.
+// restorePublicationTime gives an XR's status.connectionDetails to a manager that a takeover does not
+// recognize, as a restore from a backup does.
+func (p *platform) restorePublicationTime(name string) {
+	p.t.Helper()
+	for _, details := range []string{"null", `{lastPublishedTime: "2026-01-01T00:00:00Z"}`} {
+		p.run("kubectl patch xdatabases.RUN.example.org/" + name + " --subresource=status --field-manager=restore --type=merge " +
+			"-p 'status: {connectionDetails: " + details + "}'")
+	}
+}
+
+// takeOver runs a takeover, and checks that no pod restarts and that resourceRefs keeps its order.
 func (p *platform) takeOver(action func()) {
 	p.t.Helper()
 	const pods = `kubectl get -n crossplane-system pods -l pkg.crossplane.io/revision -o custom-columns=:.metadata.name,:..restartCount`
+	const refs = "kubectl get networks.RUN.example.org -o jsonpath='{..resourceRefs[*].kind}'"
 	before := p.run(pods)
+	order := p.run(refs)
 	p.keep("the takeover", action)
+	p.waitFor(refs, "^"+order+"$")
 	p.waitFor("helm list -n crossplane-system --short", "^crosswatch$")
 	if after := p.run(pods); after != before {
 		p.t.Errorf("the takeover restarted package pods: before\n%s\nafter\n%s", before, after)

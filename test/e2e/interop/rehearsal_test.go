@@ -8,13 +8,11 @@ package interop
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/internal/preview"
-	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
 
@@ -53,12 +51,7 @@ func TestRehearsal(t *testing.T) {
 	run(t, script(`kubectl patch -n RUN apps.RUN.example.org/paused --type=merge -p '{"spec":{"parts":null}}'`))
 
 	// While Crossplane runs, only the planted problems appear.
-	audit := controlplane.AuditLog{Path: os.Getenv("AUDIT_LOG")}
-	if audit.Path != "" {
-		var err error
-		audit, err = audit.FromNow()
-		must(t, err)
-	}
+	audit := auditFromNow(t)
 	before := snapshot()
 	run(t, "kubectl crosswatch rehearse || true") // The log shows what a user would see.
 	report := rehearseNamespace(t, ns)

@@ -7,6 +7,8 @@ package interop
 
 import (
 	"fmt"
+	"net/http"
+	"os"
 	"runtime"
 	"strings"
 	"testing"
@@ -16,6 +18,9 @@ import (
 	imagev1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
+	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
+
+	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 )
 
 // interrupt runs a command until it starts a step, and then kills it with its children.
@@ -35,6 +40,40 @@ func runBriefly(t *testing.T, command string) {
 	if lines := 1 + strings.Count(out, "\n") - strings.Count(out, "  Waiting: "); lines > limit {
 		t.Errorf("the migration printed %d lines, want at most %d", lines, limit)
 	}
+}
+
+// auditFromNow returns the future entries of AUDIT_LOG. Its Path is empty if that is not set.
+func auditFromNow(t *testing.T) controlplane.AuditLog {
+	t.Helper()
+	audit := controlplane.AuditLog{Path: os.Getenv("AUDIT_LOG")}
+	if audit.Path == "" {
+		return audit
+	}
+	audit, err := audit.FromNow()
+	must(t, err)
+	return audit
+}
+
+func checkNoInvalidWrites(t *testing.T, audit controlplane.AuditLog) {
+	t.Helper()
+	t.Run("no write of Crossplane is invalid", func(t *testing.T) {
+		if audit.Path == "" {
+			t.Skip("AUDIT_LOG is not set: see docs/development/interop.md")
+		}
+		const account = "system:serviceaccount:crossplane-system:"
+		requests, err := audit.Entries(func(e *auditv1.Event) bool {
+			return e.User.Username == account+"crossplane" || e.User.Username == account+"rbac-manager"
+		}, account)
+		must(t, err)
+		if len(requests) == 0 {
+			t.Error("the audit log has no request of Crossplane")
+		}
+		for i := range requests {
+			if e := &requests[i]; e.ResponseStatus != nil && e.ResponseStatus.Code == http.StatusUnprocessableEntity {
+				t.Errorf("%s %s: %s", e.Verb, e.RequestURI, e.ResponseStatus.Message)
+			}
+		}
+	})
 }
 
 // finding returns the pattern of an object that a rollback lists under a check.
@@ -74,6 +113,7 @@ func TestRollBackDuringAHaltedRolloutWithAHeldDatabase(t *testing.T) {
 	})
 	want := p.snapshot()
 	want["App one-automatic"]["compositionUpdatePolicy"] = "Manual"
+	defer checkNoInvalidWrites(t, auditFromNow(t))
 	runBriefly(t, rollbackCommand)
 	p.expect("the rollback", want)
 	p.checkNoLeftovers()
@@ -93,6 +133,7 @@ func TestRollBackAClusterThatBeganOnCrosswatch(t *testing.T) {
 	p.createInstances("crosswatch")
 
 	p.waitFor("! "+rollbackCommand, "no Helm release of Crossplane to restore")
+	defer checkNoInvalidWrites(t, auditFromNow(t))
 	p.keep("the rollback", func() { run(t, rollbackCommand+` --chart "$CHART" --values <(echo 'args: [`+crossplaneArgs+`]')`) })
 	p.checkNoStaleStatus()
 	p.checkNoLeftovers()
@@ -129,6 +170,7 @@ func TestCrossplaneUpgradesAProviderThatCrosswatchUpgraded(t *testing.T) {
 	before := run(t, resources)
 
 	upgrade("v1.0.0")
+	defer checkNoInvalidWrites(t, auditFromNow(t))
 	use(t, crossplane)
 	upgrade("v2.0.0")
 	if after := run(t, resources); before == "" || after != before {

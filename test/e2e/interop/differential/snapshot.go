@@ -52,7 +52,8 @@ func takeSnapshot(objects []*object, known sets.Set[types.UID]) snapshot {
 		f := fields{"is new": toJSON(!known.Has(stored.GetUID()))}
 		f.addOwners(o.GetManagedFields())
 		if refs := resourceRefs(stored); refs != nil {
-			f["has sorted resourceRefs"] = toJSON(slices.IsSorted(refs))
+			f["has sorted resourceRefs"] = toJSON(slices.IsSortedFunc(refs, compareJoined))
+			f["order of resourceRefs"] = orderOf(resourceRefs(o))
 		}
 		normalize(o)
 		f.add("", o.Object)
@@ -106,6 +107,22 @@ func resourceRefs(o *object) []string {
 	return refs
 }
 
+// compareJoined orders references as Crossplane does, which joins their fields without a separator.
+func compareJoined(a, b string) int {
+	return strings.Compare(strings.ReplaceAll(a, " ", ""), strings.ReplaceAll(b, " ", ""))
+}
+
+// orderOf masks the generated part of each name, whose place among its siblings depends on the XR's UID.
+// It omits the misspelled kind, which only Crossplane references.
+func orderOf(refs []string) string {
+	refs = slices.DeleteFunc(refs, func(ref string) bool { return strings.Contains(ref, "ConfigMop") })
+	order := strings.Join(refs, ", ")
+	for _, name := range generatedResources {
+		order = strings.ReplaceAll(order, "("+name+")", "(generated)")
+	}
+	return order
+}
+
 func normalize(o *object) {
 	for _, item := range get[[]any](o, "status.conditions") {
 		c, _ := item.(map[string]any)
@@ -156,7 +173,7 @@ func (f fields) add(path string, value any) {
 		switch entry, _ := item.(map[string]any); {
 		case path == ".status.conditions":
 			key = fmt.Sprintf("type=%q", entry["type"])
-		case strings.HasSuffix(path, ".resourceRefs"): // Their order depends on generated names.
+		case strings.HasSuffix(path, ".resourceRefs"): // takeSnapshot records their order.
 			key = fmt.Sprint(entry["kind"], " ", entry["name"])
 		}
 		f.add(path+"["+key+"]", item)

@@ -183,6 +183,22 @@ spec:
             annotations: {gotemplating.fn.crossplane.io/composition-resource-name: credentials, gotemplating.fn.crossplane.io/ready: "True"}
           data: {token: {{ b64enc "example" }}}
           ---
+          # One kind is a prefix of the other, which affects the order of resourceRefs.
+          apiVersion: v1
+          kind: ServiceAccount
+          metadata:
+            namespace: RUN
+            name: {{ $xr.metadata.name }}
+            annotations: {gotemplating.fn.crossplane.io/composition-resource-name: account, gotemplating.fn.crossplane.io/ready: "True"}
+          ---
+          apiVersion: v1
+          kind: Service
+          metadata:
+            namespace: RUN
+            name: {{ $xr.metadata.name }}
+            annotations: {gotemplating.fn.crossplane.io/composition-resource-name: service, gotemplating.fn.crossplane.io/ready: "True"}
+          spec: {clusterIP: None}
+          ---
           apiVersion: {{ $xr.apiVersion }}
           kind: Network
           status: {round: {{ quote $xr.spec.round }}}
