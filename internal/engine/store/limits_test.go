@@ -25,8 +25,9 @@ func nested(depth int) string {
 	return strings.Repeat(`{"f:a":`, depth-1) + "{}" + strings.Repeat("}", depth-1)
 }
 
+// rawWidget is cluster-scoped, because only such an object can have a claim.
 func rawWidget(name, fieldsV1, value string) string {
-	return fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":%q,"namespace":"ns","resourceVersion":"1","labels":{"a":"b"},`+
+	return fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":%q,"resourceVersion":"1","labels":{"a":"b"},`+
 		`"managedFields":[{"manager":"m","fieldsV1":%s}]},"spec":{"claimRef":{"name":"claim"},"value":%s}}`, name, fieldsV1, value)
 }
 
@@ -99,7 +100,7 @@ func TestHostileObjectIsCachedWholeOrAsPlaceholder(t *testing.T) {
 					continue
 				}
 				check(listed, tc.problem)
-				if want := name != "escapes" && name != "large"; strings.Contains(logged, "ns/"+name) != want {
+				if want := name != "escapes" && name != "large"; strings.Contains(logged, name+`"`) != want {
 					t.Errorf("%s: logged %q, want the object's name: %t", mode, logged, want)
 				}
 				if listed.Relations().Parent.Name != "claim" && mode == Full {
