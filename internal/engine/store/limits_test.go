@@ -25,9 +25,8 @@ func nested(depth int) string {
 	return strings.Repeat(`{"f:a":`, depth-1) + "{}" + strings.Repeat("}", depth-1)
 }
 
-// rawWidget is cluster-scoped, because only such an object can have a claim.
 func rawWidget(name, fieldsV1, value string) string {
-	return fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":%q,"resourceVersion":"1","labels":{"a":"b"},`+
+	return fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":%q,"namespace":"ns","resourceVersion":"1","labels":{"a":"b"},`+
 		`"managedFields":[{"manager":"m","fieldsV1":%s}]},"spec":{"claimRef":{"name":"claim"},"value":%s}}`, name, fieldsV1, value)
 }
 
@@ -100,11 +99,15 @@ func TestHostileObjectIsCachedWholeOrAsPlaceholder(t *testing.T) {
 					continue
 				}
 				check(listed, tc.problem)
-				if want := name != "escapes" && name != "large"; strings.Contains(logged, name+`"`) != want {
+				if want := name != "escapes" && name != "large"; strings.Contains(logged, "ns/"+name) != want {
 					t.Errorf("%s: logged %q, want the object's name: %t", mode, logged, want)
 				}
-				if listed.Relations().Parent.Name != "claim" && mode == Full {
-					t.Errorf("got relations %+v", listed.Relations())
+				if mode == Full {
+					clusterScoped := listed.Object() // Only such an object can have a claim.
+					clusterScoped.SetNamespace("")
+					if relations := relationsOf(clusterScoped); relations.Parent.Name != "claim" {
+						t.Errorf("got relations %+v", relations)
+					}
 				}
 
 				events := `{"type":"DELETED","object":` + tc.object + "}\n" + `{"object":` + next + `, "type":"ADDED"}`
