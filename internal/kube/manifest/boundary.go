@@ -56,7 +56,7 @@ func checkArgument(path string) error {
 func (b boundary) resolve(path string) (string, error) {
 	resolved, err := filepath.EvalSymlinks(absolutePath(path))
 	if err != nil {
-		return "", fmt.Errorf("cannot resolve %s: %w", path, err)
+		return "", fmt.Errorf("open %s: %w", path, err)
 	}
 	names, isWithin := namesBelow(string(b), resolved)
 	// Git's configuration can hold a token. Some file systems ignore case.
