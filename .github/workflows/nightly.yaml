@@ -24,17 +24,17 @@ jobs:
         - {name: soak, run: make test-soak}
         - {name: fuzz, run: make fuzz FUZZTIME=5m}
     steps:
-    - uses: actions/checkout@v4
+    - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       with:
         persist-credentials: false
-    - uses: actions/setup-go@v5
+    - uses: actions/setup-go@40f1582b2485089dde7abd97c1529aa768e1baff # v5.6.0
       with:
         go-version-file: go.mod
         cache-dependency-path: "**/go.sum"
     - run: ${{ matrix.run }}
     - name: Keep the logs of failed scenarios and the failing fuzz inputs
       if: ${{ !cancelled() }}
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
       with:
         name: ${{ matrix.name }}-results
         path: |

@@ -51,7 +51,7 @@ jobs:
         kubectl config unset users
         kubectl config set-credentials preview --token="$token"
         kubectl config set-context --current --user=preview
-    - uses: actions/checkout@v4
+    - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       with:
         ref: ${{ github.sha }} # The merge of the approved commit, even if the branch has moved.
         fetch-depth: 2 # Its first parent is the target branch.
