@@ -82,6 +82,8 @@ nav:
   - reference/flags.md
   - reference/metrics.md
   - reference/query-api.md
+  - reference/safeguards.md
+  - reference/rollout-rules.md
 - Development:
   - development/architecture.md
   - development/testing.md

@@ -20,7 +20,7 @@ import (
 )
 
 // A result is the state of a hold. The values are published in
-// docs/composition/deletion-safeguards.md.
+// docs/reference/safeguards.md.
 type result string
 
 const (
