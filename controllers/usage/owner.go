@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -31,6 +32,11 @@ func (s *scope) addOwner(ctx context.Context) error {
 		return err
 	}
 	cached, err := using.cached()
+	if errors.As(err, new(blockedError)) && s.isReady() {
+		// A composed Usage outlives its using object, and still protects. It stays Ready, as in
+		// Crossplane, so that deleting an application does not make its cluster's XR unready.
+		return nil
+	}
 	if err != nil {
 		return err
 	}

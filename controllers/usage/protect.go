@@ -109,10 +109,16 @@ func (s *scope) addLabel(ctx context.Context, used *watched) error {
 	return nil
 }
 
+// isReady reports whether an earlier reconcile found the current spec Ready.
+func (s *scope) isReady() bool {
+	ready := s.usage.Status.GetCondition(commonv1.TypeReady)
+	return ready.Status == corev1.ConditionTrue && ready.ObservedGeneration == s.usage.Generation
+}
+
 // verifyLabel keeps a Usage from becoming Ready because of a cached label that the object's
 // previous Usage has removed, or is about to remove.
 func (s *scope) verifyLabel(ctx context.Context) error {
-	if ready := s.usage.Status.GetCondition(commonv1.TypeReady); ready.Status == corev1.ConditionTrue && ready.ObservedGeneration == s.usage.Generation {
+	if s.isReady() {
 		return nil
 	}
 	if s.releases.isActive(s.usage.Used().Key()) {

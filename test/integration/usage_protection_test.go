@@ -178,6 +178,27 @@ func TestEditingTheUsingObjectReplacesTheOwner(t *testing.T) {
 	f.WaitOwners(u, "other")
 }
 
+func TestUsageThatOutlivesItsUsingObjectStaysReady(t *testing.T) {
+	f := usagetest.New(t)
+	used := f.AddConfigMap("used")
+	using := f.AddConfigMap("using")
+	// The second owner keeps the Usage, as an XR would.
+	u := f.Add(usagetest.Kind, "u", "metadata: {ownerReferences: [%s]}, spec: {of: %s, by: %s}",
+		usageOwnerRef(f.AddConfigMap("owner")), usagetest.Ref(used), usagetest.Ref(using))
+	f.WaitAvailable(u)
+	f.Must(f.Client.Delete(t.Context(), using))
+	// The second repair of the label proves that a whole reconcile has followed the deletion.
+	for range 2 {
+		f.Patch(used, "metadata: {labels: null}")
+		f.WaitLabel(used, "true")
+	}
+	f.WaitAvailable(u)
+	f.AssertDenied(used, `ConfigMap "using"`)
+
+	f.Patch(u, "spec: {by: {resourceRef: {name: misspelled}}}")
+	f.WaitConditionMessage(u, "Ready", "misspelled", "does not exist")
+}
+
 func TestReplayUsesTheRecordedPolicy(t *testing.T) {
 	f := usagetest.New(t)
 	a := f.AddConfigMap("a")
