@@ -62,7 +62,9 @@ func checkNoInvalidWrites(t *testing.T, audit controlplane.AuditLog) {
 		}
 		const account = "system:serviceaccount:crossplane-system:"
 		requests, err := audit.Entries(func(e *auditv1.Event) bool {
-			return e.User.Username == account+"crossplane" || e.User.Username == account+"rbac-manager"
+			isCrossplane := e.User.Username == account+"crossplane" || e.User.Username == account+"rbac-manager"
+			// An API server without WatchList rejects a client's first watch as invalid.
+			return isCrossplane && e.Verb != "watch"
 		}, account)
 		must(t, err)
 		if len(requests) == 0 {
