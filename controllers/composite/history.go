@@ -52,7 +52,7 @@ func requeueReason(last refreshState, refresh model.Refresh, now time.Time) quer
 		return queryv1alpha1.TriggerRetry
 	case refresh.BypassCache && !refresh.AlwaysApply:
 		return queryv1alpha1.TriggerPoll
-	case isDue(last.expires):
+	case isDue(last.expires), isDue(last.nextReapply):
 		return queryv1alpha1.TriggerResponseExpired
 	case isDue(last.nextResync):
 		return queryv1alpha1.TriggerResync

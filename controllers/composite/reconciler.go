@@ -204,6 +204,9 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 	}
 	deadline := report.Deadline(t, now)
 	state.finish(request, o, now)
+	if r.config.Applier.HasRewritten(state.uid) {
+		state.refresh.scheduleReapply(now)
+	}
 	// A grace period must see every moment in which its resource is desired again.
 	outcome.SkipBursts = !deadline.IsZero()
 	// A new revision explains this reconcile's writes, so the circuit breaker does not count them.
@@ -217,8 +220,9 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 	result, isRetry, err := retry(handle, &t.Results, o)
 	if !isRetry {
 		result = requeueAsBulk(soonest(
-			until(t.Desired.Pipeline.Expires, now), until(deadline, now), until(o.Wake, now), until(state.refresh.nextResync, now),
-			state.refresh.untilPoll(request, now), state.untilRecheck(handle, cacheStale, triggered || len(t.Results.Wrote) == 0),
+			until(t.Desired.Pipeline.Expires, now), until(deadline, now), until(o.Wake, now),
+			until(state.refresh.nextResync, now), until(state.refresh.nextReapply, now), state.refresh.untilPoll(request, now),
+			state.untilRecheck(handle, cacheStale, triggered || len(t.Results.Wrote) == 0),
 		))
 	}
 	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)

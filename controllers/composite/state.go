@@ -111,6 +111,23 @@ type refreshState struct {
 	reconciled, failed bool
 	// expires is when the first of the last reconcile's function responses expires, or zero.
 	expires time.Time
+	// nextReapply is when the objects that the API server rewrote are applied again, or zero.
+	nextReapply time.Time
+}
+
+// minReapplyInterval limits the requests for an object that the API server always rewrites.
+const minReapplyInterval = time.Minute
+
+// scheduleReapply has rewritten objects applied again when a response expires, because no event
+// reports the end of the admission policy that rewrote them. Later responses do not postpone that.
+func (s *refreshState) scheduleReapply(now time.Time) {
+	if s.expires.IsZero() {
+		return
+	}
+	due := now.Add(max(minReapplyInterval, s.expires.Sub(now)))
+	if s.nextReapply.IsZero() || due.Before(s.nextReapply) {
+		s.nextReapply = due
+	}
 }
 
 // startRefresh decides which cached results a reconcile must not use.
@@ -126,6 +143,10 @@ func (r *Reconciler) startRefresh(s *refreshState, x xr.XR) model.Refresh {
 	}
 	if resync || s.requested {
 		r.config.Applier.Expire(x.GetUID())
+	}
+	if !s.nextReapply.IsZero() && !now.Before(s.nextReapply) {
+		s.nextReapply = time.Time{}
+		r.config.Applier.ExpireRewritten(x.GetUID())
 	}
 	interval, polls := x.PollInterval()
 	pollDue := polls && now.Sub(s.lastPoll) >= interval

@@ -152,7 +152,7 @@ func (a *Applier) sendAndRecord(ctx context.Context, in Request, rec record) (*u
 	}
 	rec.owned = hashOwned(in, result)
 	rec.version = versionOf(result)
-	a.history.put(in.Owner, rec, a.now())
+	a.history.put(in.Owner, rec, isRewritten(in, result), a.now())
 
 	switch {
 	case in.Live != nil && rec.version != 0 && rec.version == versionOf(in.Live):

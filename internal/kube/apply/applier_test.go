@@ -38,10 +38,11 @@ func applyTo(t testing.TB, a *Applier, s *simapi.Client, spec object) {
 // if the stored value differs from the desired one.
 func TestApplierConverges(t *testing.T) {
 	cases := map[string]struct {
-		reason  string
-		spec    object
-		isPod   bool // Only built-in kinds drop or rewrite values.
-		restart int  // writes allowed after a restart
+		reason    string
+		spec      object
+		isPod     bool // Only built-in kinds drop or rewrite values.
+		restart   int  // writes allowed after a restart
+		rewritten bool
 	}{
 		"Plain": {
 			reason: "The object is stored unchanged.",
@@ -52,10 +53,11 @@ func TestApplierConverges(t *testing.T) {
 			spec:   object{"size": 3.0},
 		},
 		"Quantity": {
-			reason:  "The server normalizes quantities.",
-			spec:    object{"overhead": object{"memory": "0.1"}},
-			isPod:   true,
-			restart: 1,
+			reason:    "The server normalizes quantities.",
+			spec:      object{"overhead": object{"memory": "0.1"}},
+			rewritten: true,
+			isPod:     true,
+			restart:   1,
 		},
 		"EmptyString": {
 			reason: "An empty string is a value.",
@@ -87,6 +89,11 @@ func TestApplierConverges(t *testing.T) {
 		"Defaulted": {
 			reason: "Defaulted fields are not owned.",
 			spec:   object{"strategy": object{"surge": int64(1)}},
+		},
+		"DefaultedEmptyMap": {
+			reason:  "The server fills an empty map.",
+			spec:    object{"strategy": object{}},
+			restart: 1,
 		},
 		"DefaultedKey": {
 			reason: "A port without protocol is the TCP port.",
@@ -126,6 +133,9 @@ func TestApplierConverges(t *testing.T) {
 					if _, _, err := a.Apply(t.Context(), in); err != nil {
 						t.Fatal(err)
 					}
+				}
+				if got := a.HasRewritten("uid"); got != tc.rewritten {
+					t.Errorf("%s Rewritten: %t, want %t", tc.reason, got, tc.rewritten)
 				}
 			}
 			startAndApply()

@@ -24,6 +24,8 @@ type recordStore struct {
 type ownerRecords struct {
 	last    time.Time // when the last write completed
 	records []record
+	// rewritten has the keys of the records whose last apply was not stored as sent.
+	rewritten []uint64
 }
 
 // A record describes an object when it was last applied or found up to date.
@@ -51,13 +53,17 @@ func (h *recordStore) get(owner types.UID, key uint64) (r record, last time.Time
 }
 
 // put records the result of an apply.
-func (h *recordStore) put(owner types.UID, r record, now time.Time) {
+func (h *recordStore) put(owner types.UID, r record, rewritten bool, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
 	have := h.byOwner[owner]
 	have.last = now
 	have.set(r)
+	have.rewritten = slices.DeleteFunc(have.rewritten, func(key uint64) bool { return key == r.key })
+	if rewritten {
+		have.rewritten = append(have.rewritten, r.key)
+	}
 	h.byOwner[owner] = have
 }
 
@@ -113,6 +119,29 @@ func (h *recordStore) expire(owner types.UID) {
 	for i := range records {
 		records[i].desired = 0
 	}
+}
+
+func (h *recordStore) hasRewritten(owner types.UID) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return len(h.byOwner[owner].rewritten) > 0
+}
+
+// expireRewritten is like expire, for the rewritten records. The next apply of each lists it again.
+func (h *recordStore) expireRewritten(owner types.UID) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	have, ok := h.byOwner[owner]
+	if !ok {
+		return
+	}
+	for _, key := range have.rewritten {
+		if i := find(have.records, key); i >= 0 {
+			have.records[i].desired = 0
+		}
+	}
+	have.rewritten = nil
+	h.byOwner[owner] = have
 }
 
 func (h *recordStore) forget(owner types.UID) {
