@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -16,14 +17,20 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
+
+// ReasonCreateRevision is the reason of the warning that a Composition's revisions are out of date.
+const ReasonCreateRevision = "CreateRevision"
 
 // reconciler creates and numbers CompositionRevisions.
 type reconciler struct {
 	client client.Client
 	live   client.Reader
+	events event.Recorder
 }
 
 // Reconcile ensures that the newest revision matches the Composition.
@@ -42,7 +49,12 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	return reconcile.Result{}, r.syncRevisions(ctx, c, hash)
+	err = r.syncRevisions(ctx, c, hash)
+	if err != nil && !patch.IsStale(err) {
+		// A Composition has no status, and its XRs stay synced with their revision.
+		event.Record(r.events, c, corev1.EventTypeWarning, ReasonCreateRevision, "Reconcile", apierror.Text(err))
+	}
+	return reconcile.Result{}, err
 }
 
 func (r *reconciler) syncRevisions(ctx context.Context, c *v1.Composition, hash string) error {

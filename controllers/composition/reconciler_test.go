@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -48,7 +49,7 @@ func numbers(t *testing.T, c client.Client) map[string]int64 {
 
 func TestReconcileCreatesAndRenumbersRevisions(t *testing.T) {
 	c := newClient(t, newComposition())
-	r := &reconciler{client: c, live: c}
+	r := &reconciler{events: &events.FakeRecorder{}, client: c, live: c}
 	steps := []struct {
 		content string
 		want    map[string]int64
@@ -81,7 +82,7 @@ func TestRevisionNumberingUsesLiveRead(t *testing.T) {
 	changed := newComposition(func(c *v1.Composition) { c.Spec.Pipeline[0].Step = "floor" })
 	stored := newClient(t, changed, first)
 	stale := newClient(t, changed)
-	r := &reconciler{client: staleClient{Client: stored, reads: stale}, live: stored}
+	r := &reconciler{events: &events.FakeRecorder{}, client: staleClient{Client: stored, reads: stale}, live: stored}
 
 	if _, err := r.Reconcile(context.Background(), requestFor("rooms")); err != nil {
 		t.Fatalf("Reconcile: %v", err)
@@ -95,7 +96,7 @@ func TestDeletedCompositionDoesNotAdoptItsOrphanedRevision(t *testing.T) {
 	orphan := Snapshot(newComposition(), hashOf(t, newComposition()), 1)
 	orphan.OwnerReferences = nil
 	cached := newClient(t, newComposition(), orphan)
-	r := &reconciler{client: cached, live: newClient(t, orphan)}
+	r := &reconciler{events: &events.FakeRecorder{}, client: cached, live: newClient(t, orphan)}
 
 	_, err := r.Reconcile(t.Context(), requestFor("rooms"))
 	if err := errors.Join(err, cached.Get(t.Context(), client.ObjectKeyFromObject(orphan), orphan)); err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -38,7 +39,8 @@ type Config struct {
 	// Client reads from the cache and writes to the API server.
 	Client client.Client
 	// Live reads revisions from the API server before one is numbered.
-	Live client.Reader
+	Live   client.Reader
+	Events events.EventRecorder
 }
 
 func (c Config) validate() error {
@@ -47,6 +49,8 @@ func (c Config) validate() error {
 		return errors.New("cannot reconcile Compositions without a client")
 	case c.Live == nil:
 		return errors.New("cannot reconcile Compositions without a live reader")
+	case c.Events == nil:
+		return errors.New("cannot reconcile Compositions without an event recorder")
 	}
 	return nil
 }
@@ -62,7 +66,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		For(&v1.Composition{}).
 		Watches(&v1.CompositionRevision{}, adopt.EnqueueByLabel(v1.LabelCompositionName)).
 		WithOptions(options()).
-		Complete(patch.RequeueStale(&reconciler{client: c.Client, live: c.Live}))
+		Complete(patch.RequeueStale(&reconciler{client: c.Client, live: c.Live, events: c.Events}))
 	if err != nil {
 		return fmt.Errorf("cannot set up the Composition controller: %w", err)
 	}

@@ -244,7 +244,8 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 		return nil
 	}
 	mgr := op.mgr
-	if err := composition.Setup(mgr, composition.Config{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
+	compositions := composition.Config{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder("crosswatch")}
+	if err := composition.Setup(mgr, compositions); err != nil {
 		return err
 	}
 	return errors.Join(op.setUpPackages(ctx), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
