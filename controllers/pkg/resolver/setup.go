@@ -67,6 +67,9 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	})
 	locks := ctrl.NewControllerManagedBy(mgr).
 		Named("packages/lock.pkg.crossplane.io").
+		WithOptions(controller.Options{
+			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
+		}).
 		Watches(&pkgv1beta1.Lock{}, enqueueLock).
 		WatchesRawSource(source.Channel(results.changed, enqueueLock))
 
