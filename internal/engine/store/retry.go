@@ -6,6 +6,7 @@ package store
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"sync"
@@ -85,12 +86,14 @@ func (r *retryClient) open(ctx context.Context, o metav1.ListOptions) (watch.Int
 	o.TimeoutSeconds = &seconds
 	r.selection.applyTo(&o)
 
-	ctx, cancel := context.WithCancel(ctx)
+	watchCtx, cancel := context.WithCancel(ctx)
 	deadline := time.AfterFunc(r.timing.Response, cancel)
-	w, err := r.watch(ctx, o)
+	w, err := r.watch(watchCtx, o)
 	if err != nil {
-		deadline.Stop()
 		cancel()
+		if expired := !deadline.Stop(); expired {
+			return nil, r.explainTimeout(ctx)
+		}
 		return nil, err
 	}
 	deadline.Reset(time.Duration(seconds)*time.Second + r.timing.Response)
@@ -100,6 +103,19 @@ func (r *retryClient) open(ctx context.Context, o metav1.ListOptions) (watch.Int
 		_ = r.probe.checkRollback(ctx)
 	}
 	return &deadlineWatcher{Interface: w, deadline: deadline, cancel: cancel}, nil
+}
+
+// explainTimeout returns the error of a watch that did not start in time. While the API server cannot
+// fill its watch cache, as when a conversion webhook is down, it delays watches or has client-go
+// retry them. It passes a paginated list without selectors to etcd, and returns the cause.
+func (r *retryClient) explainTimeout(ctx context.Context) error {
+	const pageSize = 100
+	ctx, cancel := context.WithTimeout(ctx, r.timing.Response)
+	defer cancel()
+	if _, err := r.list(ctx, metav1.ListOptions{Limit: pageSize}); err != nil && isTransient(err) {
+		return err
+	}
+	return fmt.Errorf("the API server did not start the watch within %s", r.timing.Response)
 }
 
 // deadlineWatcher cancels its request when a timer expires.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"time"
 
+	"golang.org/x/time/rate"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -19,6 +20,9 @@ import (
 // back off, because each sync enqueues every XR that references the kind.
 const backoffResetAfter = 10 * time.Second
 
+// failureLogInterval limits the errors that each watch logs during an outage.
+const failureLogInterval = 30 * time.Second
+
 // runWatch watches the kind until ctx is canceled, retrying failures with backoff.
 func (m *Manager) runWatch(ctx context.Context, w *watch) {
 	defer close(w.done)
@@ -28,6 +32,7 @@ func (m *Manager) runWatch(ctx context.Context, w *watch) {
 		return
 	}
 	backoff := store.Backoff()
+	failures := rate.Sometimes{Interval: failureLogInterval}
 	for {
 		start := time.Now()
 		err := m.watchOnce(ctx, w)
@@ -37,7 +42,12 @@ func (m *Manager) runWatch(ctx context.Context, w *watch) {
 		if time.Since(start) > backoffResetAfter || errors.Is(err, errReplaced) {
 			backoff = store.Backoff()
 		}
-		w.log.V(1).Info("Watch failed", "error", err.Error())
+		if state, _ := classify(w.gvk, "", err); state == Failed {
+			// The state's message is that of the first failure, and omits network errors.
+			failures.Do(func() { w.log.Error(err, "Watch failed") })
+		} else {
+			w.log.V(1).Info("Watch failed", "error", err.Error())
+		}
 		timer := time.NewTimer(backoff.Step())
 		select {
 		case <-ctx.Done():

@@ -58,7 +58,12 @@ func TestWatchReportsMissingCRDAndRecovers(t *testing.T) {
 
 func TestWatchReportsConversionWebhookOutage(t *testing.T) {
 	t.Parallel()
-	fx := enginetest.New(t, admin)
+	log := &logRecorder{}
+	fx := enginetest.New(t, admin, func(c *engine.Config) {
+		c.Log = log.logger()
+		// In a long outage, the API server's Retry-After makes client-go outlast the default too.
+		c.Timing.Response = 5 * time.Second
+	})
 	c := fx.Start("xrs", leases)
 	crd := fx.Install("Converted", apiextensionsv1.ClusterScoped, "v1", "v2")
 	v1, v2 := enginetest.KindOf(crd, "v1"), enginetest.KindOf(crd, "v2")
@@ -83,6 +88,8 @@ func TestWatchReportsConversionWebhookOutage(t *testing.T) {
 	if message := fx.Engine.Watch(v2).Message; !strings.Contains(message, "conversion webhook") {
 		t.Errorf("the message does not mention the conversion webhook: %s", message)
 	}
+	fx.Eventually(func() bool { return strings.Contains(fmt.Sprint(log.with(`"Watch failed"`)), "conversion webhook") },
+		func() string { return fmt.Sprint("the log lacks the API server's error: ", log.with("")) })
 	fx.Flush(c, marker)
 	fx.UpdateCRD(crd, func() { crd.Spec.Conversion = nil })
 	fx.WaitForState(v2, watch.Active)
