@@ -27,7 +27,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		Help: "Total number of full-object reads of partially cached kinds, by source.",
 	}, []string{"from"})
 	idle := &idleCollector{seconds: prometheus.NewDesc("crosswatch_watch_idle_seconds",
-		"Time since the watch of a kind last received an event or a bookmark.", []string{"kind"}, nil)}
+		"Time since the watch of a kind last received an event or a bookmark. Omits kinds that have sent no bookmark.", []string{"kind"}, nil)}
 	if r != nil {
 		r.MustRegister(idle)
 	}
@@ -64,7 +64,9 @@ func (c *idleCollector) Collect(ch chan<- prometheus.Metric) {
 	}
 	idle := map[schema.GroupKind]time.Duration{}
 	for _, p := range monitor.synced() {
-		idle[p.kind] = max(idle[p.kind], p.idle())
+		if d, ok := p.idle(); ok {
+			idle[p.kind] = max(idle[p.kind], d)
+		}
 	}
 	for kind, d := range idle {
 		ch <- prometheus.MustNewConstMetric(c.seconds, prometheus.GaugeValue, d.Seconds(), kind.String())

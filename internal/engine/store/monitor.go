@@ -87,7 +87,6 @@ func (m *Monitor) Relist(ctx context.Context, timeout time.Duration) error {
 // add monitors an informer that has not started yet.
 func (m *Monitor) add(p *probe) {
 	p.monitor = m
-	p.lastEvent = time.Now()
 	p.client.probe = p
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -39,6 +39,8 @@ type probe struct {
 	mu         sync.Mutex // guards the fields below
 	lastEvent  time.Time
 	lastChange change
+	// bookmarks is true after a periodic bookmark. A kind without a watch cache gets none.
+	bookmarks bool
 }
 
 // A change is the creation, update or deletion of an object.
@@ -59,6 +61,8 @@ func (p *probe) observe(event watch.Event) {
 	p.lastEvent = time.Now()
 	if event.Type != watch.Bookmark {
 		p.lastChange = change{cache.MetaObjectToName(object), object.GetResourceVersion(), event.Type == watch.Deleted}
+	} else if !isEndOfList(event) {
+		p.bookmarks = true
 	}
 }
 
@@ -69,10 +73,12 @@ func (p *probe) setConnected(connected bool) {
 	}
 }
 
-func (p *probe) idle() time.Duration {
+// idle returns the time since the last event or bookmark. ok is false if the kind has sent no
+// bookmark, so that a quiet watch cannot be told from a frozen one.
+func (p *probe) idle() (_ time.Duration, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return time.Since(p.lastEvent)
+	return time.Since(p.lastEvent), p.bookmarks
 }
 
 // checkRollback detects an etcd restore while the watch is disconnected. The API server would accept

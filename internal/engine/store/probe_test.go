@@ -7,9 +7,12 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 )
 
@@ -50,4 +53,25 @@ func TestCheckRollback(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestIdleTimeNeedsAPeriodicBookmark(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &probe{}
+		endOfList := &metav1.PartialObjectMetadata{}
+		endOfList.Annotations = map[string]string{metav1.InitialEventsAnnotationKey: "true"}
+		p.observe(watch.Event{Type: watch.Added, Object: &metav1.PartialObjectMetadata{}})
+		p.observe(watch.Event{Type: watch.Bookmark, Object: endOfList})
+		if _, ok := p.idle(); ok {
+			t.Error("a kind without periodic bookmarks has an idle time")
+		}
+
+		p.observe(watch.Event{Type: watch.Bookmark, Object: &metav1.PartialObjectMetadata{}})
+		<-time.After(time.Hour)
+		p.setConnected(false)
+		p.setConnected(true)
+		if idle, ok := p.idle(); !ok || idle != time.Hour {
+			t.Errorf("got %s and %t after a reconnect, want an hour and true", idle, ok)
+		}
+	})
 }

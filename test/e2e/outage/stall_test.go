@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
@@ -40,6 +41,7 @@ func TestFrozenWatchIsReportedAsIdle(t *testing.T) {
 	env.startReplica(proxied)
 	env.populate()
 	idle := func() int { return env.gauge("crosswatch_watch_idle_seconds", "kind", "ConfigMap") }
+	env.Eventually("the first bookmark, after about a minute", func() (bool, string) { return idle() > 0, "" })
 
 	env.freeze(faults.Resource("", "configmaps"))
 	env.Eventually("the idle time to grow", func() (bool, string) { return idle() >= 2, strconv.Itoa(idle()) })
