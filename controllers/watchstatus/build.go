@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -86,6 +87,8 @@ func summarize(all []xrdState, byKind watchesByKind) (v1alpha1.DependencyWatchSt
 		status.References.ByName += int64(f.Stats.ByName)
 		status.References.ByLabels += int64(f.Stats.ByLabels)
 		status.HeldDeletions += int64(f.HeldDeletions)
+		status.Backlog.Waiting += int64(f.Backlog.Waiting)
+		status.Backlog.LongestWait.Duration = max(status.Backlog.LongestWait.Duration, f.Backlog.LongestWait.Round(time.Second))
 	}
 
 	kinds := kindsOf(all)

@@ -26,6 +26,7 @@ var watchStates = []watch.State{
 type Metrics struct {
 	known, tracked, settled, converged, references, trackerBytes, held *prometheus.Desc
 	synced, ready, healthy, unhealthy, deleting                        *prometheus.Desc
+	waiting, longestWait, longestUnready                               *prometheus.Desc
 	watches, objects, storeObjects, success, interval, shardRunning    *prometheus.Desc
 
 	all    []*prometheus.Desc
@@ -57,6 +58,12 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			"Number of XRs whose Healthy condition is False.", "controller"),
 		deleting: describe("crosswatch_composites_deleting",
 			"Number of deleted XRs that wait for their teardown or for a finalizer.", "controller"),
+		waiting: describe("crosswatch_composites_waiting",
+			"Number of XRs that have been due for more than five seconds.", "controller"),
+		longestWait: describe("crosswatch_composites_longest_wait_seconds",
+			"Longest wait among the XRs that have been due for more than five seconds, or 0.", "controller"),
+		longestUnready: describe("crosswatch_composites_longest_unready_seconds",
+			"Longest time for which an unpaused XR has been unready or deleting, or 0.", "controller"),
 		converged: describe("crosswatch_converged",
 			"Whether every known XR has settled since the operator started. Also 0 if an XRD has a CRD but no running controller.", "controller"),
 		references: describe("crosswatch_references",
@@ -177,7 +184,7 @@ func (m *Metrics) Collect(ch chan<- prometheus.Metric) {
 // the XRs are counted; see takeSnapshot.
 func (m *Metrics) collectController(gauge func(*prometheus.Desc, float64, ...string), c controller, synced bool) {
 	f := xrdState{Synced: synced, Stats: c.Tracker().Stats()}
-	f.Known, f.Settled = c.Counts()
+	f.countXRs(c)
 	name := engine.CompositeID(c.Name()).String()
 	gauge(m.known, float64(f.Known), name)
 	gauge(m.tracked, float64(f.Stats.XRs), name)
@@ -190,8 +197,15 @@ func (m *Metrics) collectController(gauge func(*prometheus.Desc, float64, ...str
 	gauge(m.references, float64(f.Stats.Composed), name, "composed")
 	gauge(m.references, float64(f.Stats.Required), name, "required")
 	gauge(m.trackerBytes, float64(f.Stats.Bytes), name)
-	gauge(m.held, float64(c.HeldDeletions()), name)
-	conditions := c.ConditionCounts()
+	gauge(m.held, float64(f.HeldDeletions), name)
+	gauge(m.waiting, float64(f.Backlog.Waiting), name)
+	gauge(m.longestWait, f.Backlog.LongestWait.Seconds(), name)
+	conditions := f.Conditions
+	var unready time.Duration
+	if !conditions.UnreadySince.IsZero() {
+		unready = time.Since(conditions.UnreadySince)
+	}
+	gauge(m.longestUnready, unready.Seconds(), name)
 	gauge(m.synced, float64(conditions.Synced), name)
 	gauge(m.ready, float64(conditions.Ready), name)
 	gauge(m.healthy, float64(conditions.Healthy), name)

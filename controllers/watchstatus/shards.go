@@ -100,6 +100,8 @@ func addCounts(total, other *v1alpha1.DependencyWatchStatusStatus) {
 	total.Watches.Active += other.Watches.Active
 	total.Watches.Failed += other.Watches.Failed
 	total.HeldDeletions += other.HeldDeletions
+	total.Backlog.Waiting += other.Backlog.Waiting
+	total.Backlog.LongestWait.Duration = max(total.Backlog.LongestWait.Duration, other.Backlog.LongestWait.Duration)
 	total.KindsOmitted += other.KindsOmitted
 	total.SharedWatchesOmitted += other.SharedWatchesOmitted
 	total.Objects += other.Objects

@@ -5,6 +5,7 @@ package watchstatus
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,6 +20,7 @@ func TestTotalsReportFailedAndMissingShards(t *testing.T) {
 		return v1alpha1.DependencyWatchStatusStatus{
 			ConditionedStatus: commonv1.ConditionedStatus{Conditions: conditions}, LastPublishedTime: &metav1.Time{},
 			HeldDeletions: n, Objects: n, TrackerBytes: n,
+			Backlog:       v1alpha1.Backlog{Waiting: n, LongestWait: metav1.Duration{Duration: time.Duration(n) * time.Minute}},
 			Composites:    v1alpha1.CompositeCounts{Synced: 4 * n, Ready: 3 * n, Healthy: 2 * n, Unhealthy: n},
 			Kinds:         []v1alpha1.KindStatus{{Kind: "Secret", References: n, Dependents: n, Objects: n, Watch: state}},
 			SharedWatches: []v1alpha1.SharedWatch{{Kind: "Secret", Objects: n, Controllers: n, State: state}},
@@ -37,6 +39,7 @@ func TestTotalsReportFailedAndMissingShards(t *testing.T) {
 	want := status(11, v1alpha1.WatchForbidden,
 		commonv1.False(commonv1.TypeConverged, commonv1.ReasonShardMissing, `the totals omit shards "down", "new", "unpublished": not running, or no status published yet`),
 		commonv1.False(commonv1.TypeWatching, commonv1.ReasonWatchesFailed, `shard "failing": denied`))
+	want.Backlog.LongestWait.Duration = 10 * time.Minute
 	if diff := cmp.Diff(want, got, cmp.Comparer(commonv1.Condition.Same)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

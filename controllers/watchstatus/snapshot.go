@@ -13,6 +13,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
@@ -38,7 +39,17 @@ type xrdState struct {
 	Known, Settled int
 	Conditions     store.ConditionCounts
 	HeldDeletions  int
+	Backlog        engine.Backlog
 	Stats          dependency.Stats
+}
+
+// countXRs takes the total from the same pass as the conditions, so that no count of those exceeds it.
+func (s *xrdState) countXRs(c controller) {
+	s.Conditions = c.ConditionCounts()
+	s.Known = s.Conditions.Total
+	_, s.Settled = c.Counts()
+	s.HeldDeletions = c.HeldDeletions()
+	s.Backlog = c.Backlog()
 }
 
 func (s xrdState) isConverged() bool { return s.Synced && s.Settled >= s.Known }
@@ -55,6 +66,7 @@ type controller interface {
 	Counts() (known, settled int)
 	ConditionCounts() store.ConditionCounts
 	HeldDeletions() int
+	Backlog() engine.Backlog
 }
 
 // snapshot holds the state from which one round of statuses is built.
@@ -98,9 +110,7 @@ func takeSnapshot[C controller](xrds []*v1.CompositeResourceDefinition, controll
 	for i, f := range all {
 		if c, ok := running[f.XRD]; ok {
 			all[i].Synced = byKind.isActive(f.Kind)
-			all[i].Known, all[i].Settled = c.Counts()
-			all[i].Conditions = c.ConditionCounts()
-			all[i].HeldDeletions = c.HeldDeletions()
+			all[i].countXRs(c)
 		}
 	}
 	return snapshot{xrds: all, watches: infos, byKind: byKind}, nil

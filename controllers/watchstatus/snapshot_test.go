@@ -17,6 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
@@ -34,8 +35,12 @@ func (c fakeController) Kind() schema.GroupVersionKind { return c.kind }
 func (c fakeController) Tracker() *dependency.Tracker  { return c.tracker }
 func (c fakeController) Counts() (known, settled int)  { return c.known, c.settled }
 func (c fakeController) HeldDeletions() int            { return 0 }
+func (c fakeController) Backlog() engine.Backlog       { return engine.Backlog{} }
 
-func (c fakeController) ConditionCounts() store.ConditionCounts { return c.conditions }
+func (c fakeController) ConditionCounts() store.ConditionCounts {
+	c.conditions.Total = c.known
+	return c.conditions
+}
 
 // xrdWith returns an XRD of kind Room.
 func xrdWith(name string, conditions ...commonv1.Condition) *v1.CompositeResourceDefinition {
@@ -64,16 +69,16 @@ func TestTakeSnapshot(t *testing.T) {
 	}{
 		"Running": {
 			xrd: xrdWith("rooms"), watches: []watch.Info{{GVK: roomKind, State: watch.Active}}, hasCRD: noCRD,
-			want: xrdState{XRD: "rooms", Kind: roomKind, Synced: true, Known: 2, Settled: 1, Stats: tracker.Stats()},
+			want: xrdState{XRD: "rooms", Kind: roomKind, Synced: true, Known: 2, Settled: 1, Conditions: store.ConditionCounts{Total: 2}, Stats: tracker.Stats()},
 		},
 		"RunningThoughInvalid": {
 			reason: "an invalid edit does not stop a running controller",
 			xrd:    xrdWith("rooms", invalid), watches: []watch.Info{{GVK: roomKind, State: watch.Active}}, hasCRD: withCRD,
-			want: xrdState{XRD: "rooms", Kind: roomKind, Synced: true, Known: 2, Settled: 1, Stats: tracker.Stats()},
+			want: xrdState{XRD: "rooms", Kind: roomKind, Synced: true, Known: 2, Settled: 1, Conditions: store.ConditionCounts{Total: 2}, Stats: tracker.Stats()},
 		},
 		"RunningUnwatched": {
 			xrd: xrdWith("rooms"), watches: []watch.Info{{GVK: roomKind, State: watch.Forbidden}}, hasCRD: withCRD,
-			want: xrdState{XRD: "rooms", Kind: roomKind, Known: 2, Settled: 1, Stats: tracker.Stats()},
+			want: xrdState{XRD: "rooms", Kind: roomKind, Known: 2, Settled: 1, Conditions: store.ConditionCounts{Total: 2}, Stats: tracker.Stats()},
 		},
 		"AboutToRun": {
 			reason: "right after a start no controller runs yet",
@@ -139,11 +144,11 @@ type growingController struct {
 	watched bool
 }
 
-func (c *growingController) Counts() (known, settled int) {
+func (c *growingController) ConditionCounts() store.ConditionCounts {
 	if !c.watched {
-		return 0, 0
+		return store.ConditionCounts{}
 	}
-	return 1, 0
+	return store.ConditionCounts{Total: 1}
 }
 
 func TestTakeSnapshotCRDLookupError(t *testing.T) {

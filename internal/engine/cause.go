@@ -132,11 +132,9 @@ func (r *Reconcile) Cause() *Cause {
 	if cause == nil {
 		return nil
 	}
-	now := c.engine.clock.Now()
-	// A timer can have made the XR due before the event.
-	c.metrics.latency.Observe(min(now.Sub(c.queue.Due(r.key)), now.Sub(cause.at)).Seconds())
+	r.due = c.startWait(r.key, cause)
 	if cause.minInterval > 0 {
-		c.recordTriggered(r.key, cause, now)
+		c.recordTriggered(r.key, cause, c.engine.clock.Now())
 	}
 	return cause
 }

@@ -109,6 +109,9 @@ type objectState struct {
 	began time.Time
 	// runningCause is the cause of the reconcile in progress, or nil.
 	runningCause *Cause
+	// changeDue is when the change that is being reconciled became due, or zero. It outlasts aborted
+	// reconciles, so that waits for a turn or for a busy function count toward the latency.
+	changeDue time.Time
 	// hash is the hash of the XR that the last reconcile read. hashValid is false while Begin reads
 	// the XR, so that a concurrent event is not filtered against an outdated hash.
 	hash      uint64

@@ -35,7 +35,9 @@ func TestEventLatencyStartsAtTheDueTime(t *testing.T) {
 			c.states[xr] = &objectState{}
 			go func() {
 				for req, shutDown := c.queue.Get(); !shutDown; req, shutDown = c.queue.Get() {
-					(&Reconcile{controller: c, key: xr}).Cause()
+					r := &Reconcile{controller: c, key: xr}
+					r.Cause()
+					r.Finish(Outcome{})
 					c.queue.Done(req)
 					<-time.After(tc.busy)
 				}
@@ -56,6 +58,46 @@ func TestEventLatencyStartsAtTheDueTime(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestChangeWaitsUntilAReconcileCompletes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		xr := types.NamespacedName{Name: "xr"}
+		c := newQueuedController(t)
+		c.states[xr] = &objectState{}
+		expect := func(when string, want Backlog) {
+			if got := c.Backlog(); got != want {
+				t.Errorf("%s: got %+v, want %+v", when, got, want)
+			}
+		}
+		runForASecond := func(o Outcome) {
+			req, _ := c.queue.Get()
+			r := &Reconcile{controller: c, key: xr}
+			r.Cause()
+			<-time.After(time.Second)
+			r.Finish(o)
+			c.queue.AddAfter(req, time.Minute)
+			c.queue.Done(req)
+		}
+
+		c.trigger(&Cause{at: time.Now()}, xr)
+		<-time.After(5 * time.Second)
+		expect("within the objective", Backlog{})
+		<-time.After(time.Second)
+		expect("in the queue", Backlog{Waiting: 1, LongestWait: 6 * time.Second})
+		runForASecond(Outcome{Aborted: true})
+		expect("after an aborted reconcile", Backlog{Waiting: 1, LongestWait: 7 * time.Second})
+		runForASecond(Outcome{})
+		expect("with only a timer", Backlog{})
+
+		var m dto.Metric
+		if err := c.metrics.latency.(prometheus.Metric).Write(&m); err != nil {
+			t.Fatal(err)
+		}
+		if h := m.GetHistogram(); h.GetSampleCount() != 1 || h.GetSampleSum() != 68 {
+			t.Errorf("got %d changes with a total latency of %v s, want 1 and 68 s", h.GetSampleCount(), h.GetSampleSum())
+		}
+	})
 }
 
 func TestSkipBurstsMakesTheNextEventDueAtOnce(t *testing.T) {

@@ -40,8 +40,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		}, []string{labelController}),
 		eventLatency: with.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "crosswatch_event_to_reconcile_seconds",
-			Help:    "Time from when an event makes an XR due to the start of its reconcile.",
-			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 18),
+			Help:    "Time from when an event makes an XR due to the end of its reconcile.",
+			Buckets: []float64{0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, latencyObjective.Seconds(), 10, 30, 60, 300},
 		}, []string{labelController}),
 		reconciles: with.NewCounterVec(prometheus.CounterOpts{
 			Name: "crosswatch_reconciles_total",

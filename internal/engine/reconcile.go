@@ -31,6 +31,7 @@ type Reconcile struct {
 	object     *unstructured.Unstructured
 	fresh      bool
 	cause      *Cause          // set by Cause
+	due        time.Time       // when the cause became due
 	caughtUp   map[string]bool // the references that CatchUp has checked
 }
 
@@ -95,6 +96,9 @@ func (r *Reconcile) Finish(o Outcome) {
 	if o.Aborted && r.cause != nil {
 		c.causes.add(r.cause, r.key)
 	}
+	if !o.Aborted && r.cause != nil {
+		c.metrics.latency.Observe(c.engine.clock.Now().Sub(r.due).Seconds())
+	}
 	c.storeOutcome(r.key, o)
 	if o.Forbidden {
 		permissionsChanged := c.forbidden.add(r.key)
@@ -113,6 +117,9 @@ func (c *Controller) storeOutcome(key types.NamespacedName, o Outcome) {
 		state.skipsBursts = o.SkipBursts
 		state.finished = state.finished || !o.Aborted
 		state.yielded = o.Aborted && (state.yielded || o.Yield != nil)
+		if !o.Aborted {
+			state.changeDue = time.Time{}
+		}
 	}
 }
 

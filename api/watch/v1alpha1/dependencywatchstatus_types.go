@@ -46,6 +46,18 @@ type CompositeCounts struct {
 	Unhealthy int64 `json:"unhealthy"`
 }
 
+// Backlog describes the XRs that have been due for a reconcile for more than five seconds. They wait
+// for a worker, a turn, a function or the API server.
+type Backlog struct {
+	// Waiting is the number of these XRs.
+	Waiting int64 `json:"waiting"`
+
+	// LongestWait is how long the oldest of them has waited, or "0s" if there is none.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^([0-9]{1,6}h)?([0-9]{1,2}m)?[0-9]{1,2}s$`
+	LongestWait metav1.Duration `json:"longestWait"`
+}
+
 // ReferenceCounts counts references, each once for every XR that has it.
 type ReferenceCounts struct {
 	// Total is the sum of Composed and Required.
@@ -168,6 +180,10 @@ type DependencyWatchStatusStatus struct {
 	// +optional
 	Composites CompositeCounts `json:"composites"`
 
+	// Backlog shows whether the operator keeps up with changes.
+	// +optional
+	Backlog Backlog `json:"backlog"`
+
 	// References counts the XRs' dependencies.
 	// +optional
 	References ReferenceCounts `json:"references"`
@@ -226,7 +242,7 @@ type DependencyWatchStatusStatus struct {
 // +kubebuilder:storageversion
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Cluster,categories=crosswatch,shortName=dws,path=dependencywatchstatuses
-// +kubebuilder:printcolumn:name="COMPOSITES",type="integer",JSONPath=".status.composites.tracked"
+// +kubebuilder:printcolumn:name="COMPOSITES",type="integer",JSONPath=".status.composites.known"
 // +kubebuilder:printcolumn:name="SYNCED",type="integer",JSONPath=".status.composites.synced"
 // +kubebuilder:printcolumn:name="READY",type="integer",JSONPath=".status.composites.ready"
 // +kubebuilder:printcolumn:name="HEALTHY",type="integer",JSONPath=".status.composites.healthy"
@@ -234,6 +250,8 @@ type DependencyWatchStatusStatus struct {
 // +kubebuilder:printcolumn:name="WATCHES",type="integer",JSONPath=".status.watches.active"
 // +kubebuilder:printcolumn:name="WATCHING",type="string",JSONPath=".status.conditions[?(@.type=='Watching')].status"
 // +kubebuilder:printcolumn:name="CONVERGED",type="string",JSONPath=".status.conditions[?(@.type=='Converged')].status"
+// +kubebuilder:printcolumn:name="WAITING",type="integer",JSONPath=".status.backlog.waiting"
+// +kubebuilder:printcolumn:name="LONGEST-WAIT",type="string",JSONPath=".status.backlog.longestWait"
 // +kubebuilder:printcolumn:name="PUBLISHED",type="date",JSONPath=".status.lastPublishedTime"
 // +kubebuilder:printcolumn:name="COMPOSED",type="integer",JSONPath=".status.references.composed",priority=1
 // +kubebuilder:printcolumn:name="REQUIRED",type="integer",JSONPath=".status.references.required",priority=1

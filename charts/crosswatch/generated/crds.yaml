@@ -2895,7 +2895,7 @@ spec:
   scope: Cluster
   versions:
   - additionalPrinterColumns:
-    - jsonPath: .status.composites.tracked
+    - jsonPath: .status.composites.known
       name: COMPOSITES
       type: integer
     - jsonPath: .status.composites.synced
@@ -2918,6 +2918,12 @@ spec:
       type: string
     - jsonPath: .status.conditions[?(@.type=='Converged')].status
       name: CONVERGED
+      type: string
+    - jsonPath: .status.backlog.waiting
+      name: WAITING
+      type: integer
+    - jsonPath: .status.backlog.longestWait
+      name: LONGEST-WAIT
       type: string
     - jsonPath: .status.lastPublishedTime
       name: PUBLISHED
@@ -2965,6 +2971,22 @@ spec:
               DependencyWatchStatusStatus summarizes an XR controller's dependency tracker. It is replaced
               atomically, so all fields are as of LastPublishedTime.
             properties:
+              backlog:
+                description: Backlog shows whether the operator keeps up with changes.
+                properties:
+                  longestWait:
+                    description: LongestWait is how long the oldest of them has waited,
+                      or "0s" if there is none.
+                    pattern: ^([0-9]{1,6}h)?([0-9]{1,2}m)?[0-9]{1,2}s$
+                    type: string
+                  waiting:
+                    description: Waiting is the number of these XRs.
+                    format: int64
+                    type: integer
+                required:
+                - longestWait
+                - waiting
+                type: object
               compositeType:
                 description: CompositeType is the XR kind. It is unset on the "cluster"
                   object.

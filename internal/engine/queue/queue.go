@@ -286,6 +286,20 @@ func (q *Queue) Due(key types.NamespacedName) (due time.Time) {
 	return due
 }
 
+// Waits returns how long each XR's next reconcile has been due, if it is. It takes linear time.
+func (q *Queue) Waits() map[types.NamespacedName]time.Duration {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	now := time.Now()
+	waits := map[types.NamespacedName]time.Duration{}
+	for key, it := range q.items {
+		if it.next != nil && it.next.due.Before(now) {
+			waits[key] = now.Sub(it.next.due)
+		}
+	}
+	return waits
+}
+
 // IsBulk reports whether the XR's running reconcile can wait for others: it is bulk work, it has no
 // turn, and no urgent event waits for it to end.
 func (q *Queue) IsBulk(key types.NamespacedName) (bulk bool) {

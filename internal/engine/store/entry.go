@@ -38,6 +38,7 @@ type Entry struct {
 	partial                   bool
 	large, unreadable         bool
 	conditions                conditionFlags
+	unreadySince              uint32 // Unix time, or 0
 
 	read atomic.Bool // see MarkRead
 }
@@ -62,6 +63,7 @@ func NewEntry(obj *unstructured.Unstructured) (*Entry, error) {
 		partial:         isPartial(obj),
 		conditions:      conditionFlagsOf(obj),
 	}
+	e.unreadySince = unreadySince(obj, e.conditions.ready)
 	content := maps.Clone(obj.Object)
 	if metadata, ok := content["metadata"].(map[string]any); ok {
 		metadata = maps.Clone(metadata)

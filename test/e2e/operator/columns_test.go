@@ -40,7 +40,7 @@ func (c rowCounts) row(name string) []string {
 	if len(c.missing) > 0 {
 		watching = "False"
 	}
-	return slices.Concat([]string{name}, strings.Fields(numbers), []string{watching, c.converged}, strings.Fields(wide))
+	return slices.Concat([]string{name}, strings.Fields(numbers), []string{watching, c.converged, "0", "0s"}, strings.Fields(wide))
 }
 
 // add counts the references of an XR that uses the reader and relay functions.
@@ -108,7 +108,7 @@ func TestDependencyWatchStatusPrinterColumns(t *testing.T) {
 		rows[framework.WatchStatus(schema.GroupVersionKind{Kind: kind}).Name] = rowCounts{converged: "True"}
 	}
 	rows[watchv1alpha1.NameCluster] = sum(rows)
-	want := [][]string{strings.Fields("NAME COMPOSITES REFERENCES WATCHES WATCHING CONVERGED COMPOSED REQUIRED FAILED")}
+	want := [][]string{strings.Fields("NAME COMPOSITES REFERENCES WATCHES WATCHING CONVERGED WAITING LONGEST-WAIT COMPOSED REQUIRED FAILED")}
 	for name, n := range rows {
 		want = append(want, n.row(name))
 	}
@@ -169,7 +169,7 @@ func (env *testEnv) rows() (rows [][]string, published map[string]time.Duration)
 	published = map[string]time.Duration{}
 	for i, line := range strings.Split(strings.TrimSpace(out), "\n") {
 		fields := strings.Fields(line)
-		const age = 9
+		const age = 11
 		if len(fields) <= age {
 			rows = append(rows, fields)
 			continue
