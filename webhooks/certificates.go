@@ -72,6 +72,8 @@ type Certificates struct {
 	recheck  time.Duration
 	clock    clock.Clock
 	log      logr.Logger
+	name     string
+	metrics  *pki.Metrics
 	leaf     pki.Pair // accessed only by the goroutine that calls Run
 
 	mu            sync.Mutex // guards the fields below
@@ -92,6 +94,9 @@ type CertificatesConfig struct {
 	Lifetimes Lifetimes
 	Clock     clock.Clock
 	Log       logr.Logger
+	// Name identifies the serving certificate in Metrics.
+	Name    string
+	Metrics *pki.Metrics
 }
 
 // NewCertificates returns certificates that are empty until Run has loaded them.
@@ -100,7 +105,7 @@ func NewCertificates(c CertificatesConfig) *Certificates {
 		reader: c.Reader, writer: c.Writer,
 		secret: types.NamespacedName{Namespace: c.Namespace, Name: cmp.Or(c.Secret, SecretName)}, external: c.Secret != "",
 		rotator: pki.Rotator{Name: "crosswatch webhooks", Lifetimes: c.Lifetimes.Lifetimes}, recheck: c.Lifetimes.Recheck,
-		hosts: c.Hosts, clock: c.Clock, log: c.Log, bundleChanged: make(chan struct{}),
+		hosts: c.Hosts, clock: c.Clock, log: c.Log, name: c.Name, metrics: c.Metrics, bundleChanged: make(chan struct{}),
 	}
 }
 
@@ -220,6 +225,7 @@ func (c *Certificates) sign(data map[string][]byte, now time.Time) (time.Duratio
 }
 
 func (c *Certificates) serve(certificate *tls.Certificate, data map[string][]byte) {
+	c.metrics.Observe(c.name, certificate.Leaf)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isNew := !bytes.Equal(c.data[pki.KeyBundle], data[pki.KeyBundle])

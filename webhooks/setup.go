@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
+	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
@@ -68,6 +69,7 @@ type Config struct {
 	// issues its own certificates.
 	Secret    string
 	Lifetimes Lifetimes
+	Metrics   *pki.Metrics
 	Clock     clock.Clock
 
 	// Client reads the operator's kinds from the cache and writes to the API server.
@@ -136,6 +138,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	certs := NewCertificates(CertificatesConfig{
 		Reader: c.Live, Writer: c.Client, Namespace: c.Namespace, Secret: c.Secret,
 		Hosts: names, Lifetimes: c.Lifetimes, Clock: c.Clock, Log: mgr.GetLogger().WithName("webhooks"),
+		Name: "webhook", Metrics: c.Metrics,
 	})
 	s, err := newServer(c.Address, certs, c.ClientAuth)
 	if err != nil {

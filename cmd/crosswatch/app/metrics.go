@@ -6,9 +6,11 @@ package app
 import (
 	"crypto/tls"
 	"net/http"
+	"runtime"
 
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"k8s.io/client-go/rest"
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
@@ -28,7 +30,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
+	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/internal/query"
+	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
@@ -48,6 +52,7 @@ type Metrics struct {
 	inspect     *inspect.Metrics
 	operation   *operation.Metrics
 	packages    *pkgmanager.Metrics
+	pki         *pki.Metrics
 	query       *query.Metrics
 	rollout     *rollout.Metrics
 	selections  *selectioncache.Metrics
@@ -59,6 +64,11 @@ type Metrics struct {
 // NewMetrics returns the operator's metrics in a new registry.
 func NewMetrics() *Metrics {
 	r := prometheus.NewRegistry()
+	promauto.With(r).NewGauge(prometheus.GaugeOpts{
+		Name:        "crosswatch_build_info",
+		Help:        "Always 1. The labels give the versions of the operator and of Go.",
+		ConstLabels: prometheus.Labels{"version": version.Get(), "goversion": runtime.Version()},
+	}).Set(1)
 	return &Metrics{
 		Registry:    r,
 		requests:    transport.NewCounter(r),
@@ -70,6 +80,7 @@ func NewMetrics() *Metrics {
 		inspect:     inspect.NewMetrics(r),
 		operation:   operation.NewMetrics(r),
 		packages:    pkgmanager.NewMetrics(r),
+		pki:         pki.NewMetrics(r),
 		query:       query.NewMetrics(r),
 		rollout:     rollout.NewMetrics(r),
 		selections:  selectioncache.NewMetrics(r),

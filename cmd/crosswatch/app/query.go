@@ -75,6 +75,7 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 	certificates := webhooks.NewCertificates(webhooks.CertificatesConfig{
 		Reader: mgr.GetAPIReader(), Writer: mgr.GetClient(), Namespace: o.Namespace, Secret: o.WebhookCertificateSecret,
 		Hosts: []string{query.ServerName(o.Namespace)}, Lifetimes: o.WebhookLifetimes, Clock: o.Clock, Log: log,
+		Name: "query", Metrics: o.Metrics.pki,
 	})
 	server, err := query.NewServer(query.Config{
 		Address:      o.QueryBindAddress,

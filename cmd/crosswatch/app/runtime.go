@@ -69,6 +69,7 @@ func (op *operator) runtimeConfig(rolledOut chan<- event.GenericEvent) pkgruntim
 			Dynamic:        op.clients.dynamic,
 			Namespace:      o.Namespace,
 			Lifetimes:      pki.DefaultLifetimes(),
+			Metrics:        o.Metrics.pki,
 			Clock:          o.Clock,
 			Kinds:          o.deployedKinds(),
 			ServiceAccount: o.Registry.ServiceAccount,

@@ -44,6 +44,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Namespace: o.Namespace,
 		Secret:    o.WebhookCertificateSecret,
 		Lifetimes: o.WebhookLifetimes,
+		Metrics:   o.Metrics.pki,
 		Clock:     o.Clock,
 		Client:    mgr.GetClient(),
 		Live:      mgr.GetAPIReader(),

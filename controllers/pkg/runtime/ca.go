@@ -34,6 +34,7 @@ const (
 type caReconciler struct {
 	client       client.Client
 	certificates *certificateManager
+	metrics      *pki.Metrics
 }
 
 func (r *caReconciler) setupWithManager(mgr ctrl.Manager) error {
@@ -73,20 +74,29 @@ func (r *caReconciler) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	if len(functions.Items)+len(providers.Items) == 0 {
 		return reconcile.Result{}, nil
 	}
-	_, untilCA, err := r.certificates.caSecret(ctx)
+	ca, untilCA, err := r.certificates.caSecret(ctx)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
+	r.observeExpiration(ca)
 	// A new CA may not be cached yet. Its watch event triggers another reconcile.
-	_, untilClient, err := r.certificates.clientSecret(ctx)
+	leaf, untilClient, err := r.certificates.clientSecret(ctx)
 	var notYetValid *caNotYetValidError
 	switch {
+	case err == nil:
+		r.observeExpiration(leaf)
 	case errors.As(err, &notYetValid):
 		untilClient = notYetValid.notBefore.Sub(r.certificates.clock.Now())
-	case err != nil && !errors.Is(err, errNoCA):
+	case !errors.Is(err, errNoCA):
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: sooner(untilCA, untilClient)}, nil
+}
+
+func (r *caReconciler) observeExpiration(secret *corev1.Secret) {
+	if chain := pki.ParseBundle(secret.Data[keyCertificate]); len(chain) > 0 {
+		r.metrics.Observe(secret.Name, chain[0])
+	}
 }
 
 // trustedCAs returns the CAs that are currently trusted. If the CA Secret was deleted, it recovers

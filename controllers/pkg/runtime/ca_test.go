@@ -47,7 +47,7 @@ func newTrustTest(t *testing.T) *trustTest {
 	certs := newCertificates(c, clock)
 	return &trustTest{
 		t: t, client: c, clock: clock, certs: certs,
-		reconciler: &caReconciler{client: c, certificates: certs},
+		reconciler: &caReconciler{client: c, metrics: pki.NewMetrics(nil), certificates: certs},
 		revision:   revisionOf(fn, 1, pkgv1.RevisionActive),
 	}
 }
@@ -211,7 +211,7 @@ func TestDeletedCAStaysTrusted(t *testing.T) {
 
 func TestNoCAWithoutFunctions(t *testing.T) {
 	c := newClient(t)
-	r := &caReconciler{client: c, certificates: newCertificates(c, testclock.NewFakePassiveClock(start))}
+	r := &caReconciler{client: c, metrics: pki.NewMetrics(nil), certificates: newCertificates(c, testclock.NewFakePassiveClock(start))}
 	if _, err := r.Reconcile(context.Background(), reconcile.Request{}); err != nil {
 		t.Fatal(err)
 	}

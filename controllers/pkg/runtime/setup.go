@@ -53,6 +53,7 @@ type Workloads struct {
 	// ServiceAccounts and labeled Secrets with their managed fields, and its labeled pods.
 	Namespace string
 	Lifetimes pki.Lifetimes
+	Metrics   *pki.Metrics
 	Clock     clock.PassiveClock
 	// Kinds lists the kinds of package to run: Providers, Functions, both or neither.
 	Kinds []*pkgv1.PackageKind
@@ -129,7 +130,7 @@ func newRuntime(c Config, recorder events.EventRecorder) []managedController {
 			kind: kind, client: c.Client, live: r.Live, objects: o, certificates: certs, clock: r.Clock, events: recorder, operatorAccount: r.ServiceAccount,
 		})
 	}
-	return append(controllers, &caReconciler{client: c.Client, certificates: certs})
+	return append(controllers, &caReconciler{client: c.Client, certificates: certs, metrics: r.Metrics})
 }
 
 func options() controller.Options {

@@ -105,7 +105,8 @@ func TestMetricsMatchDocumentation(t *testing.T) {
 	url, token := "https://"+address+"/metrics", env.metricsToken()
 	var served map[string]metric
 	want := documentedMetrics(t)
-	delete(want, packageMetric) // needs the package manager; see TestPackageHealthIsExported
+	delete(want, packageMetric)                                         // needs the package manager; see TestPackageHealthIsExported
+	delete(want, "crosswatch_certificate_expiration_timestamp_seconds") // see TestRuntimeMetricsAreExported
 	env.Eventually("all documented metrics", func() (bool, string) {
 		served = servedMetrics(env.WaitHTTPStatus(url, token, http.StatusOK))
 		return len(served) >= len(want), fmt.Sprint(served)
