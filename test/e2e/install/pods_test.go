@@ -21,6 +21,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 )
@@ -100,8 +101,11 @@ func TestFlags(t *testing.T) {
 	tests := map[string]struct {
 		want func(*app.Options)
 	}{
-		"default":               {func(*app.Options) {}},
-		"overlays/ha":           {func(*app.Options) {}},
+		"default": {func(*app.Options) {}},
+		"overlays/ha": {func(o *app.Options) {
+			o.QueryBindAddress = ":9444"
+			o.QueryAdvertiseHost = "10.0.0.1"
+		}},
 		"overlays/cert-manager": {func(o *app.Options) { o.WebhookCertificateSecret = "crosswatch-webhook" }},
 		"overlays/dev": {func(o *app.Options) {
 			o.AllowDevelopmentFunctions = true
