@@ -218,10 +218,12 @@ test-modules: ## Test the Helm chart, the image builder and the Argo CD health s
 
 # promtool reads a plain rule file, which is the spec of the PrometheusRule.
 .PHONY: test-alerts
-test-alerts: ## Test the alerting rules with an installed promtool.
+test-alerts: ## Test the alerting rules and the dashboard's tiles. Needs promtool and jq.
 	mkdir -p dist
 	sed '1,/^spec:/d' config/prometheus/rules.yaml >dist/alerts.yaml
-	promtool test rules config/prometheus/rules_test.yaml
+	jq '{groups: [{name: "tiles", rules: [.panels[] | select(.type == "stat") | {record: "tile", labels: {title}, expr: .targets[0].expr}]}]}' \
+		config/prometheus/dashboard.json >dist/tiles.json
+	promtool test rules config/prometheus/*_test.yaml
 
 .PHONY: conformance
 conformance: ## Run the conformance cases on the cluster in kubeconfig CLUSTER= with REGISTRY=, or else on a local control plane.

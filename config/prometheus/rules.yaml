@@ -1,6 +1,9 @@
 # docs/operate/runbook.md has a section for each alert, docs/reference/metrics.md explains the
 # metrics. rules_test.yaml shows when each alert fires, and when it doesn't.
 #
+# The objective is that 99% of changes are reconciled within 5 seconds of their due time. The alerts
+# report symptoms, and the runbook leads from each to its causes.
+#
 # Only the leader exports gauges. During a failover, Prometheus may briefly see series from two
 # replicas, so the rules use the healthier value.
 apiVersion: monitoring.coreos.com/v1
@@ -13,19 +16,21 @@ spec:
   groups:
   - name: crosswatch
     rules:
+    # Only the default shard's leader exports this metric. Counting the gaps in it also reports a
+    # leader that keeps restarting.
     - alert: CrosswatchNoLeader
-      expr: absent(crosswatch_shard_running) # only the default shard's leader exports it
+      expr: count_over_time(absent(crosswatch_shard_running)[5m:30s]) > 3
       for: 5m
       labels:
         severity: critical
       annotations:
-        summary: Crosswatch has no leader.
+        summary: Crosswatch has no leader, or keeps losing it.
         description: >-
           Either no XRs are being reconciled, or Prometheus cannot scrape the leader.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchnoleader
 
     - alert: CrosswatchShardNotRunning
-      expr: max without (instance, pod) (crosswatch_shard_running) == 0
+      expr: count_over_time((max without (instance, pod) (crosswatch_shard_running) == 0)[5m:30s]) > 3
       for: 5m
       labels:
         severity: critical
@@ -47,8 +52,9 @@ spec:
           started. They are failing or still queued, or the XRD is not Established.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchnotconverged
 
+    # An Unwatchable kind is polled. If it cannot be listed either, its XRs are unhealthy.
     - alert: CrosswatchWatchNotActive
-      expr: max without (instance, pod) (crosswatch_watches{state=~"Starting|Forbidden|NotFound|Unwatchable|Failed"}) > 0
+      expr: max without (instance, pod) (crosswatch_watches{state=~"Starting|Forbidden|NotFound|Failed"}) > 0
       for: 15m
       labels:
         severity: warning
@@ -59,57 +65,50 @@ spec:
           or are not reconciled when the objects change.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchwatchnotactive
 
+    # A quiet kind still gets bookmarks.
+    - alert: CrosswatchWatchSilent
+      expr: min without (instance, pod) (crosswatch_watch_idle_seconds) > 600
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: A watch receives nothing.
+        description: >-
+          The watch of {{ $labels.kind }} has received no event or bookmark for {{ $value | humanizeDuration }}.
+          XRs that depend on this kind can be stale, although they are Healthy.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchwatchsilent
+
+    # The histogram has only the changes that were reconciled, so the waiting XRs are added.
+    # Prometheus 3 stores the bucket as 5.0.
     - alert: CrosswatchSlowToReact
       expr: >-
-        histogram_quantile(0.99,
-          sum without (instance, pod) (rate(crosswatch_event_to_reconcile_seconds_bucket[10m]))
-        ) > 5
+        sum without (instance, pod, le) (increase(crosswatch_event_to_reconcile_seconds_bucket{le=~"5|5[.]0"}[5m]))
+        / (
+          sum without (instance, pod) (increase(crosswatch_event_to_reconcile_seconds_count[5m]))
+          + min without (instance, pod) (crosswatch_composites_waiting)
+        ) < 0.99
+      for: 10m
+      labels:
+        severity: warning
+      annotations:
+        summary: Changes are reconciled late.
+        description: >-
+          {{ $value | humanizePercentage }} of the changes for {{ $labels.controller }} are reconciled
+          within 5 seconds. The objective is 99%.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchslowtoreact
+
+    # Controllers retry at least once a minute, so one failing object raises this alert.
+    - alert: CrosswatchControllerErrors
+      expr: sum without (instance, pod) (rate(controller_runtime_reconcile_errors_total{job=~"crosswatch|crosswatch-rbac-manager"}[5m])) > 0
       for: 15m
       labels:
         severity: warning
       annotations:
-        summary: Reconciles start late after dependency changes.
+        summary: A Crosswatch controller keeps failing.
         description: >-
-          The 99th percentile of the event-to-reconcile latency of {{ $labels.controller }} is
-          {{ $value | humanizeDuration }}.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchslowtoreact
-
-    # Crossplane exports the same metric, and may run in the same cluster.
-    - alert: CrosswatchFunctionErrors
-      expr: >-
-        sum without (instance, pod, function_package, grpc_target, grpc_method, grpc_code, result_severity)
-          (rate(function_run_function_response_total{job="crosswatch",grpc_code!="OK"}[5m]))
-        / sum without (instance, pod, function_package, grpc_target, grpc_method, grpc_code, result_severity)
-          (rate(function_run_function_response_total{job="crosswatch"}[5m]))
-        > 0.1
-      for: 10m
-      labels:
-        severity: warning
-      annotations:
-        summary: Calls to a composition function are failing.
-        description: >-
-          {{ $value | humanizePercentage }} of calls to function {{ $labels.function_name }} are failing.
-          XRs that use it keep their last applied state.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchfunctionerrors
-
-    # A failing XR is retried once a minute, so this rate tolerates three failing XRs.
-    - alert: CrosswatchReconcilesFail
-      expr: >-
-        (
-          sum without (instance, pod, result) (rate(crosswatch_reconciles_total{result=~"failed|fatal"}[5m]))
-            / sum without (instance, pod, result) (rate(crosswatch_reconciles_total[5m]))
-          > 0.1
-        )
-        and sum without (instance, pod, result) (rate(crosswatch_reconciles_total{result=~"failed|fatal"}[5m])) > 0.06
-      for: 10m
-      labels:
-        severity: warning
-      annotations:
-        summary: Several XRs of an XRD are failing to reconcile.
-        description: >-
-          {{ $value | humanizePercentage }} of the reconciles of {{ $labels.controller }} are
-          failing. The XRs keep their last applied state.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchreconcilesfail
+          Reconciles of controller {{ $labels.controller }} keep failing. The conditions of its objects
+          can be out of date, so read the log of {{ $labels.job }}.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchcontrollererrors
 
     - alert: CrosswatchCompositesUnhealthy
       expr: min without (instance, pod) (crosswatch_composites_unhealthy) > 0
@@ -121,6 +120,17 @@ spec:
         description: >-
           Unhealthy XRs of {{ $labels.controller }}: {{ $value }}. Their Healthy condition gives the cause.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchcompositesunhealthy
+
+    - alert: CrosswatchCompositesStuck
+      expr: min without (instance, pod) (crosswatch_composites_longest_unready_seconds) > 3600
+      for: 5m
+      labels:
+        severity: info
+      annotations:
+        summary: An XR does not become ready, or does not finish deleting.
+        description: >-
+          An XR of {{ $labels.controller }} has been unready or deleting for {{ $value | humanizeDuration }}.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchcompositesstuck
 
     - alert: CrosswatchPackageUnhealthy
       expr: min without (instance, pod) (crosswatch_package_unhealthy) > 0
@@ -166,21 +176,6 @@ spec:
           {{ $value }} XRs of {{ $labels.controller }} are throttled because of an update loop.
           Their Responsive condition identifies the affected object.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchloops
-
-    - alert: CrosswatchAPIErrors
-      expr: >-
-        sum without (instance, pod, verb, reason, code) (rate(crosswatch_api_requests_total{code=~"429|5..|<error>"}[5m]))
-          / sum without (instance, pod, verb, reason, code) (rate(crosswatch_api_requests_total[5m]))
-        > 0.05
-      for: 10m
-      labels:
-        severity: warning
-      annotations:
-        summary: Crosswatch's API requests are failing.
-        description: >-
-          {{ $value | humanizePercentage }} of Crosswatch's API requests are throttled, fail with a
-          server error or receive no response.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchapierrors
 
     - alert: CrosswatchPublicationStale
       expr: >-

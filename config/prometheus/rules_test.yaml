@@ -21,15 +21,13 @@ tests:
   - {series: 'crosswatch_watches{state="NotFound",pod="crosswatch-0"}', values: 0x120}
   - {series: 'crosswatch_watches{state="Unwatchable",pod="crosswatch-0"}', values: 0x120}
   - {series: 'crosswatch_watches{state="Failed",pod="crosswatch-0"}', values: 0x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="0.1",pod="crosswatch-0"}', values: 0+10x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5",pod="crosswatch-0"}', values: 0+10x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="60",pod="crosswatch-0"}', values: 0+10x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="+Inf",pod="crosswatch-0"}', values: 0+10x120}
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 0+30x120}
-  - {series: 'crosswatch_reconciles_total{controller="xclusters",result="synced",pod="crosswatch-0"}', values: 0x120}
-  - {series: 'crosswatch_api_requests_total{verb="update",reason="lease",code="200",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="409",pod="crosswatch-0"}', values: 0+10x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5"}', values: 0+10x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_count{controller="xbuckets"}', values: 0+10x120}
+  - {series: 'crosswatch_composites_waiting{controller="xbuckets"}', values: 0x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xclusters",le="5"}', values: 0x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_count{controller="xclusters"}', values: 0x120}
+  - {series: 'crosswatch_composites_waiting{controller="xclusters"}', values: 0x120}
+  - {series: 'controller_runtime_reconcile_errors_total{controller="xbuckets",job="crosswatch"}', values: 3x120}
   - {series: 'crosswatch_circuits_open{controller="xbuckets",pod="crosswatch-0"}', values: 0x120}
   - {series: 'go_gc_heap_live_bytes{job="crosswatch",pod="crosswatch-0"}', values: 400e6x120}
   - {series: 'go_gc_gomemlimit_bytes{job="crosswatch",pod="crosswatch-0"}', values: 1e9x120}
@@ -47,6 +45,31 @@ tests:
     exp_samples:
     - {labels: '{alertname="CrosswatchNoLeader"}', value: 300}
 
+- name: the leader lives for one minute in five
+  interval: 30s
+  input_series:
+  - {series: 'crosswatch_shard_running{shard="default"}', values: 1x19 1 1 stale _x7 1 1 stale _x7 1 1 stale _x7 1 1 stale _x7 1 1 stale _x7 1 1 stale _x7 1 1 stale _x7 1 1 stale _x7 1 1 stale _x7 1 1 stale _x7}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchNoLeader"}', value: 1050}
+  - expr: count_over_time(ALERTS{alertstate="firing"}[29m45s]) # without a break
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchNoLeader",alertstate="firing",severity="critical"}', value: 60}
+
+- name: a shard's leader lives for one minute in five
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_shard_running{shard="a"}', values: 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7 1 1 0x7}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchShardNotRunning",shard="a"}', value: 450}
+
 - name: a shard has no leader
   interval: 30s
   input_series:
@@ -57,12 +80,12 @@ tests:
   - expr: *first-firing
     eval_time: 1h
     exp_samples:
-    - {labels: '{alertname="CrosswatchShardNotRunning",shard="a"}', value: 300}
+    - {labels: '{alertname="CrosswatchShardNotRunning",shard="a"}', value: 390}
 
 - name: failover takes two minutes
   interval: 30s
   input_series:
-  - {series: 'crosswatch_shard_running{shard="default",pod="crosswatch-0"}', values: 1x40}
+  - {series: 'crosswatch_shard_running{shard="default",pod="crosswatch-0"}', values: 1x40 stale}
   - {series: 'crosswatch_publication_interval_seconds{pod="crosswatch-0"}', values: 30x40}
   - {series: 'crosswatch_publication_success_timestamp_seconds{pod="crosswatch-0"}', values: 0+30x40}
   - {series: 'crosswatch_shard_running{shard="default",pod="crosswatch-1"}', values: _x44 1x76}
@@ -229,17 +252,39 @@ tests:
     - {labels: '{alertname="CrosswatchWatchNotActive",state="Starting"}', value: 900}
     - {labels: '{alertname="CrosswatchWatchNotActive",state="Failed"}', value: 900}
 
-- name: XRs need kinds that can't be watched at all
+- name: XRs require a kind that can only be listed
   interval: 30s
   input_series:
   - *leader
-  - {series: 'crosswatch_watches{state="Active",pod="crosswatch-0"}', values: 7x120}
-  - {series: 'crosswatch_watches{state="Unwatchable",pod="crosswatch-0"}', values: 3x120}
+  - {series: 'crosswatch_watches{state="Unwatchable"}', values: 3x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: one watch receives nothing, and that of a quiet kind only bookmarks
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_watch_idle_seconds{kind="ConfigMap"}', values: 0+30x120}
+  - {series: 'crosswatch_watch_idle_seconds{kind="Node"}', values: 0+30x19 0+30x19 0+30x19 0+30x19 0+30x19 0+30x19}
   promql_expr_test:
   - expr: *first-firing
     eval_time: 1h
     exp_samples:
-    - {labels: '{alertname="CrosswatchWatchNotActive",state="Unwatchable"}', value: 900}
+    - {labels: '{alertname="CrosswatchWatchSilent",kind="ConfigMap"}', value: 930}
+
+- name: one XR stays unready, while new XRs of another kind each need 40 minutes
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_composites_longest_unready_seconds{controller="xbuckets"}', values: 3000+30x120}
+  - {series: 'crosswatch_composites_longest_unready_seconds{controller="xclusters"}', values: 2400x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchCompositesStuck",controller="xbuckets"}', value: 930}
 
 - name: a kind's CRD comes ten minutes late
   interval: 30s
@@ -252,146 +297,69 @@ tests:
     eval_time: 1h
     exp_samples: []
 
-- name: of a hundred reconciles, two start after more than five seconds
+- name: 2% of the changes of one XRD are late, and 0.2% of another
   interval: 30s
   input_series:
   - *leader
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="0.1",pod="crosswatch-0"}', values: 0+980x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5",pod="crosswatch-0"}', values: 0+980x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="60",pod="crosswatch-0"}', values: 0+1000x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="+Inf",pod="crosswatch-0"}', values: 0+1000x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5"}', values: 0+980x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_count{controller="xbuckets"}', values: 0+1000x120}
+  - {series: 'crosswatch_composites_waiting{controller="xbuckets"}', values: 0x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xclusters",le="5"}', values: 0+998x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_count{controller="xclusters"}', values: 0+1000x120}
+  - {series: 'crosswatch_composites_waiting{controller="xclusters"}', values: 0x120}
   promql_expr_test:
   - expr: *first-firing
     eval_time: 1h
     exp_samples:
-    - {labels: '{alertname="CrosswatchSlowToReact",controller="xbuckets"}', value: 930}
+    - {labels: '{alertname="CrosswatchSlowToReact",controller="xbuckets"}', value: 630}
 
-- name: of a thousand reconciles, two start after more than five seconds
+- name: no reconcile ends, on Prometheus 3
   interval: 30s
   input_series:
   - *leader
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="0.1",pod="crosswatch-0"}', values: 0+998x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5",pod="crosswatch-0"}', values: 0+998x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="60",pod="crosswatch-0"}', values: 0+1000x120}
-  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="+Inf",pod="crosswatch-0"}', values: 0+1000x120}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples: []
-
-- name: every fifth call of one function fails, and one of another now and then
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="Unavailable",job="crosswatch",pod="crosswatch-0"}', values: 0+25x120}
-  - {series: 'function_run_function_response_total{function_name="name",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'function_run_function_response_total{function_name="name",grpc_code="Unknown",job="crosswatch",pod="crosswatch-0"}', values: 0+5x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5.0"}', values: 7x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_count{controller="xbuckets"}', values: 7x120}
+  - {series: 'crosswatch_composites_waiting{controller="xbuckets"}', values: 1x120}
   promql_expr_test:
   - expr: *first-firing
     eval_time: 1h
     exp_samples:
-    - {labels: '{alertname="CrosswatchFunctionErrors",function_name="place"}', value: 630}
+    - {labels: '{alertname="CrosswatchSlowToReact",controller="xbuckets"}', value: 630}
 
-- name: all calls of a function fail, and nothing else calls it
+- name: one fan-out takes three minutes
   interval: 30s
   input_series:
   - *leader
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 5x120}
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="Unavailable",job="crosswatch",pod="crosswatch-0"}', values: 0+1x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5"}', values: 0+1x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_count{controller="xbuckets"}', values: 0+1x20 500+500x5 3001+1x93}
+  - {series: 'crosswatch_composites_waiting{controller="xbuckets"}', values: 0x19 3000-500x6 0x93}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: one object of each of three controllers fails once a minute
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'controller_runtime_reconcile_errors_total{controller="xbuckets",job="crosswatch"}', values: 0+0.5x120}
+  - {series: 'controller_runtime_reconcile_errors_total{controller="revisions",job="crosswatch"}', values: 0+0.5x120}
+  - {series: 'controller_runtime_reconcile_errors_total{controller="roles",job="crosswatch-rbac-manager"}', values: 0+0.5x120}
   promql_expr_test:
   - expr: *first-firing
     eval_time: 1h
     exp_samples:
-    - {labels: '{alertname="CrosswatchFunctionErrors",function_name="place"}', value: 630}
+    - {labels: '{alertname="CrosswatchControllerErrors",controller="xbuckets"}', value: 930}
+    - {labels: '{alertname="CrosswatchControllerErrors",controller="revisions"}', value: 930}
+    - {labels: '{alertname="CrosswatchControllerErrors",controller="roles"}', value: 930}
 
-- name: a function is unavailable for three minutes
+- name: errors are brief, rare or those of another operator
   interval: 30s
   input_series:
   - *leader
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="Unavailable",job="crosswatch",pod="crosswatch-0"}', values: 0x20 0+100x6 600x94}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples: []
-
-- name: few calls of a function fail, among responses with other labels
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="Unknown",function_package="place:v2",grpc_target="place",grpc_method="v1",result_severity="Normal",job="crosswatch",pod="crosswatch-0"}', values: 0+5x120}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples: []
-
-- name: no function is called
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 5x120}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples: []
-
-- name: a function returns a fatal result for every XR
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 5x120}
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="fatal",pod="crosswatch-0"}', values: 0+25x120}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples:
-    - {labels: '{alertname="CrosswatchReconcilesFail",controller="xbuckets"}', value: 630}
-
-- name: one in five reconciles fails, for one reason or another
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 0+30x120}
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="failed",pod="crosswatch-0"}', values: 0+4x120}
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="fatal",pod="crosswatch-0"}', values: 0+4x120}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples:
-    - {labels: '{alertname="CrosswatchReconcilesFail",controller="xbuckets"}', value: 690}
-
-- name: one XR fails once a minute, and nothing else happens
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 0+30x120}
-  - {series: 'crosswatch_reconciles_total{controller="xclusters",result="fatal",pod="crosswatch-0"}', values: 0+0.5x120}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples: []
-
-- name: of very many reconciles, one in twenty fails
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 0+950x120}
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="failed",pod="crosswatch-0"}', values: 0+50x120}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples: []
-
-- name: all XRs wait for a watch, are deleted or are paused
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 5x120}
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="waiting",pod="crosswatch-0"}', values: 0+30x120}
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="deleting",pod="crosswatch-0"}', values: 0+30x120}
-  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="paused",pod="crosswatch-0"}', values: 0+30x120}
+  - {series: 'controller_runtime_reconcile_errors_total{controller="xbuckets",job="crosswatch"}', values: 0+100x16 1600x104}
+  - {series: 'controller_runtime_reconcile_errors_total{controller="xclusters",job="crosswatch"}', values: 0x19 1x19 2x19 3x19 4x19 5x19}
+  - {series: 'controller_runtime_reconcile_errors_total{controller="instances",job="provider-aws"}', values: 0+1x120}
   promql_expr_test:
   - expr: *first-firing
     eval_time: 1h
@@ -414,35 +382,6 @@ tests:
   - *leader
   - {series: 'crosswatch_circuits_open{controller="xbuckets",pod="crosswatch-0"}', values: 1x20 0x100}
   - {series: 'crosswatch_circuits_open{controller="xclusters",pod="crosswatch-0"}', values: 0x30 1x20 0x70}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples: []
-
-- name: a mix of 429s, 503s and network errors
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'crosswatch_api_requests_total{verb="update",reason="lease",code="200",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="409",pod="crosswatch-0"}', values: 0+10x120}
-  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="429",pod="crosswatch-0"}', values: 0+3x120}
-  - {series: 'crosswatch_api_requests_total{verb="patch",reason="status",code="503",pod="crosswatch-0"}', values: 0+3x120}
-  - {series: 'crosswatch_api_requests_total{verb="update",reason="lease",code="<error>",pod="crosswatch-0"}', values: 0+3x120}
-  promql_expr_test:
-  - expr: *first-firing
-    eval_time: 1h
-    exp_samples:
-    - {labels: '{alertname="CrosswatchAPIErrors"}', value: 630}
-
-- name: client errors only
-  interval: 30s
-  input_series:
-  - *leader
-  - {series: 'crosswatch_api_requests_total{verb="update",reason="lease",code="200",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="409",pod="crosswatch-0"}', values: 0+10x120}
-  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="422",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'crosswatch_api_requests_total{verb="list",reason="read",code="403",pod="crosswatch-0"}', values: 0+100x120}
-  - {series: 'crosswatch_api_requests_total{verb="get",reason="read",code="404",pod="crosswatch-0"}', values: 0+100x120}
   promql_expr_test:
   - expr: *first-firing
     eval_time: 1h

@@ -61,10 +61,10 @@ data:
           "panels": []
         },
         {
-          "id": 26,
+          "id": 32,
           "type": "stat",
-          "title": "Unhealthy XRs",
-          "description": "XRs whose Healthy condition is False.",
+          "title": "Changes reconciled within 5 s",
+          "description": "The share of the last hour's changes that were reconciled within 5 seconds of their due time. Waiting XRs count as late. The objective is 99%.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -72,34 +72,48 @@ data:
           "gridPos": {
             "x": 0,
             "y": 1,
-            "w": 4,
+            "w": 6,
             "h": 4
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "short",
-              "min": 0,
+              "unit": "percentunit",
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
                   {
-                    "color": "green",
+                    "color": "red",
                     "value": null
                   },
                   {
                     "color": "orange",
-                    "value": 1
+                    "value": 0.9
+                  },
+                  {
+                    "color": "green",
+                    "value": 0.99
                   }
                 ]
               },
-              "noValue": "no leader"
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    }
+                  }
+                }
+              ],
+              "decimals": 2
             },
             "overrides": []
           },
           "options": {
             "reduceOptions": {
               "calcs": [
-                "lastNotNull"
+                "last"
               ]
             },
             "colorMode": "background",
@@ -112,8 +126,154 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum(crosswatch_composites_unhealthy)",
-              "legendFormat": ""
+              "expr": "(((sum(increase(crosswatch_event_to_reconcile_seconds_bucket{controller=~\"composite/.*\",le=~\"5|5[.]0\"}[1h])) / (sum(increase(crosswatch_event_to_reconcile_seconds_count{controller=~\"composite/.*\"}[1h])) + sum(crosswatch_composites_waiting{controller=~\"composite/.*\"}) > 0)) or vector(1)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
+            }
+          ]
+        },
+        {
+          "id": 33,
+          "type": "stat",
+          "title": "Waiting XRs",
+          "description": "XRs that have been due for more than 5 seconds.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 6,
+            "y": 1,
+            "w": 6,
+            "h": 4
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "color": "red",
+                    "value": null
+                  },
+                  {
+                    "color": "green",
+                    "value": 0
+                  },
+                  {
+                    "color": "orange",
+                    "value": 1
+                  }
+                ]
+              },
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    }
+                  }
+                }
+              ]
+            },
+            "overrides": []
+          },
+          "options": {
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "colorMode": "background",
+            "graphMode": "none"
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "(((sum(crosswatch_composites_waiting)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
+            }
+          ]
+        },
+        {
+          "id": 26,
+          "type": "stat",
+          "title": "Unhealthy XRs",
+          "description": "XRs whose Healthy condition is False.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 12,
+            "y": 1,
+            "w": 6,
+            "h": 4
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "color": "red",
+                    "value": null
+                  },
+                  {
+                    "color": "green",
+                    "value": 0
+                  },
+                  {
+                    "color": "orange",
+                    "value": 1
+                  }
+                ]
+              },
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    }
+                  }
+                }
+              ]
+            },
+            "overrides": []
+          },
+          "options": {
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "colorMode": "background",
+            "graphMode": "none"
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "(((sum(crosswatch_composites_unhealthy)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
             }
           ]
         },
@@ -127,21 +287,24 @@ data:
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 4,
+            "x": 18,
             "y": 1,
-            "w": 4,
+            "w": 6,
             "h": 4
           },
           "fieldConfig": {
             "defaults": {
               "unit": "short",
-              "min": 0,
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
                   {
-                    "color": "green",
+                    "color": "red",
                     "value": null
+                  },
+                  {
+                    "color": "green",
+                    "value": 0
                   },
                   {
                     "color": "orange",
@@ -149,14 +312,24 @@ data:
                   }
                 ]
               },
-              "noValue": "no leader"
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    }
+                  }
+                }
+              ]
             },
             "overrides": []
           },
           "options": {
             "reduceOptions": {
               "calcs": [
-                "lastNotNull"
+                "last"
               ]
             },
             "colorMode": "background",
@@ -169,8 +342,154 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum(crosswatch_package_unhealthy)",
-              "legendFormat": ""
+              "expr": "(((sum(crosswatch_package_unhealthy)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
+            }
+          ]
+        },
+        {
+          "id": 34,
+          "type": "stat",
+          "title": "Controllers with errors",
+          "description": "Controllers with a failed reconcile in the last 5 minutes.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 5,
+            "w": 6,
+            "h": 4
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "color": "red",
+                    "value": null
+                  },
+                  {
+                    "color": "green",
+                    "value": 0
+                  },
+                  {
+                    "color": "orange",
+                    "value": 1
+                  }
+                ]
+              },
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    }
+                  }
+                }
+              ]
+            },
+            "overrides": []
+          },
+          "options": {
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "colorMode": "background",
+            "graphMode": "none"
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "(((count(sum by (controller) (rate(controller_runtime_reconcile_errors_total{job=~\"crosswatch|crosswatch-rbac-manager\"}[5m])) > 0)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
+            }
+          ]
+        },
+        {
+          "id": 3,
+          "type": "stat",
+          "title": "Failed or silent watches",
+          "description": "Kinds whose watch has failed, is starting, or has received nothing for 15 minutes.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 6,
+            "y": 5,
+            "w": 6,
+            "h": 4
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "color": "red",
+                    "value": null
+                  },
+                  {
+                    "color": "green",
+                    "value": 0
+                  },
+                  {
+                    "color": "orange",
+                    "value": 1
+                  }
+                ]
+              },
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    }
+                  }
+                }
+              ]
+            },
+            "overrides": []
+          },
+          "options": {
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "colorMode": "background",
+            "graphMode": "none"
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "(((sum(crosswatch_watches{state=~\"Starting|Forbidden|NotFound|Failed\"} or crosswatch_watch_idle_seconds > bool 900)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
             }
           ]
         },
@@ -184,154 +503,49 @@ data:
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 8,
-            "y": 1,
-            "w": 4,
-            "h": 4
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "short",
-              "min": 0,
-              "thresholds": {
-                "mode": "absolute",
-                "steps": [
-                  {
-                    "color": "green",
-                    "value": null
-                  },
-                  {
-                    "color": "orange",
-                    "value": 1
-                  }
-                ]
-              },
-              "noValue": "no leader"
-            },
-            "overrides": []
-          },
-          "options": {
-            "reduceOptions": {
-              "calcs": [
-                "lastNotNull"
-              ]
-            },
-            "colorMode": "background",
-            "graphMode": "none"
-          },
-          "targets": [
-            {
-              "refId": "A",
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "count(max by (controller) (crosswatch_converged) == 0) or max(crosswatch_converged) * 0",
-              "legendFormat": ""
-            }
-          ]
-        },
-        {
-          "id": 3,
-          "type": "stat",
-          "title": "Watches not active",
-          "description": "Kinds that XRs depend on and whose watch does not deliver events.",
-          "datasource": {
-            "type": "prometheus",
-            "uid": "${datasource}"
-          },
-          "gridPos": {
             "x": 12,
-            "y": 1,
-            "w": 4,
+            "y": 5,
+            "w": 6,
             "h": 4
           },
           "fieldConfig": {
             "defaults": {
               "unit": "short",
-              "min": 0,
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
-                  {
-                    "color": "green",
-                    "value": null
-                  },
-                  {
-                    "color": "orange",
-                    "value": 1
-                  }
-                ]
-              },
-              "noValue": "no leader"
-            },
-            "overrides": []
-          },
-          "options": {
-            "reduceOptions": {
-              "calcs": [
-                "lastNotNull"
-              ]
-            },
-            "colorMode": "background",
-            "graphMode": "none"
-          },
-          "targets": [
-            {
-              "refId": "A",
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "sum(crosswatch_watches{state=~\"Starting|Forbidden|NotFound|Unwatchable|Failed\"})",
-              "legendFormat": ""
-            }
-          ]
-        },
-        {
-          "id": 4,
-          "type": "stat",
-          "title": "Event-to-reconcile latency, p99",
-          "description": "99th percentile of the time from a dependency event to the start of the reconcile.",
-          "datasource": {
-            "type": "prometheus",
-            "uid": "${datasource}"
-          },
-          "gridPos": {
-            "x": 16,
-            "y": 1,
-            "w": 4,
-            "h": 4
-          },
-          "fieldConfig": {
-            "defaults": {
-              "unit": "s",
-              "min": 0,
-              "thresholds": {
-                "mode": "absolute",
-                "steps": [
-                  {
-                    "color": "green",
-                    "value": null
-                  },
-                  {
-                    "color": "orange",
-                    "value": 1
-                  },
                   {
                     "color": "red",
-                    "value": 5
+                    "value": null
+                  },
+                  {
+                    "color": "green",
+                    "value": 0
+                  },
+                  {
+                    "color": "orange",
+                    "value": 1
                   }
                 ]
               },
-              "noValue": "no leader"
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    }
+                  }
+                }
+              ]
             },
             "overrides": []
           },
           "options": {
             "reduceOptions": {
               "calcs": [
-                "lastNotNull"
+                "last"
               ]
             },
             "colorMode": "background",
@@ -344,8 +558,10 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "histogram_quantile(0.99, sum by (le) (rate(crosswatch_event_to_reconcile_seconds_bucket[$__rate_interval])))",
-              "legendFormat": ""
+              "expr": "(((count(max by (controller) (crosswatch_converged) == 0)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
             }
           ]
         },
@@ -359,21 +575,24 @@ data:
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 20,
-            "y": 1,
-            "w": 4,
+            "x": 18,
+            "y": 5,
+            "w": 6,
             "h": 4
           },
           "fieldConfig": {
             "defaults": {
               "unit": "s",
-              "min": 0,
               "thresholds": {
                 "mode": "absolute",
                 "steps": [
                   {
-                    "color": "green",
+                    "color": "red",
                     "value": null
+                  },
+                  {
+                    "color": "green",
+                    "value": 0
                   },
                   {
                     "color": "orange",
@@ -381,14 +600,24 @@ data:
                   }
                 ]
               },
-              "noValue": "no leader"
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    }
+                  }
+                }
+              ]
             },
             "overrides": []
           },
           "options": {
             "reduceOptions": {
               "calcs": [
-                "lastNotNull"
+                "last"
               ]
             },
             "colorMode": "background",
@@ -401,8 +630,380 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "time() - max(crosswatch_publication_success_timestamp_seconds)",
-              "legendFormat": ""
+              "expr": "(((time() - min(crosswatch_publication_success_timestamp_seconds)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
+            }
+          ]
+        },
+        {
+          "id": 10,
+          "type": "row",
+          "title": "Change propagation",
+          "collapsed": false,
+          "gridPos": {
+            "x": 0,
+            "y": 9,
+            "w": 24,
+            "h": 1
+          },
+          "panels": []
+        },
+        {
+          "id": 35,
+          "type": "timeseries",
+          "title": "Changes reconciled within 5 s, by XRD",
+          "description": "The objective is 99%. An XRD without changes has no value.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 10,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum by (controller) (increase(crosswatch_event_to_reconcile_seconds_bucket{controller=~\"$controller\",le=~\"5|5[.]0\"}[5m])) / (sum by (controller) (increase(crosswatch_event_to_reconcile_seconds_count{controller=~\"$controller\"}[5m])) + sum by (controller) (crosswatch_composites_waiting{controller=~\"$controller\"}) > 0)",
+              "legendFormat": "{{controller}}"
+            }
+          ]
+        },
+        {
+          "id": 11,
+          "type": "timeseries",
+          "title": "Event-to-reconcile latency",
+          "description": "Time from when a change is due to the end of its reconcile.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 10,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "histogram_quantile(0.5, sum by (le) (rate(crosswatch_event_to_reconcile_seconds_bucket{controller=~\"$controller\"}[$__rate_interval])))",
+              "legendFormat": "median"
+            },
+            {
+              "refId": "B",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "histogram_quantile(0.9, sum by (le) (rate(crosswatch_event_to_reconcile_seconds_bucket{controller=~\"$controller\"}[$__rate_interval])))",
+              "legendFormat": "90th percentile"
+            },
+            {
+              "refId": "C",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "histogram_quantile(0.99, sum by (le) (rate(crosswatch_event_to_reconcile_seconds_bucket{controller=~\"$controller\"}[$__rate_interval])))",
+              "legendFormat": "99th percentile"
+            }
+          ]
+        },
+        {
+          "id": 36,
+          "type": "timeseries",
+          "title": "Longest wait",
+          "description": "How long the oldest waiting XR has been due.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 10,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "max by (controller) (crosswatch_composites_longest_wait_seconds{controller=~\"$controller\"})",
+              "legendFormat": "{{controller}}"
+            }
+          ]
+        },
+        {
+          "id": 12,
+          "type": "timeseries",
+          "title": "Events",
+          "description": "Informer events received, events that matched a dependency, and XRs enqueued as a result.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 18,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "ops",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum(rate(crosswatch_events_received_total[$__rate_interval]))",
+              "legendFormat": "received"
+            },
+            {
+              "refId": "B",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum(rate(crosswatch_events_matched_total{controller=~\"$controller\"}[$__rate_interval]))",
+              "legendFormat": "matched"
+            },
+            {
+              "refId": "C",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum(rate(circuit_breaker_events_total{job=\"crosswatch\",controller=~\"$controller\"}[$__rate_interval]))",
+              "legendFormat": "XRs enqueued"
+            }
+          ]
+        },
+        {
+          "id": 25,
+          "type": "timeseries",
+          "title": "XRs in an update loop",
+          "description": "XRs that are throttled because of an update loop, and newly detected loops.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 18,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 20,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum by (controller) (crosswatch_circuits_open{controller=~\"$controller\"})",
+              "legendFormat": "{{controller}}"
+            },
+            {
+              "refId": "B",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum(increase(circuit_breaker_opens_total{job=\"crosswatch\",controller=~\"$controller\"}[$__rate_interval]))",
+              "legendFormat": "detected"
+            }
+          ]
+        },
+        {
+          "id": 37,
+          "type": "timeseries",
+          "title": "Controller errors",
+          "description": "Failed reconciles per second, of all controllers.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 18,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum by (controller) (rate(controller_runtime_reconcile_errors_total{job=~\"crosswatch|crosswatch-rbac-manager\"}[5m])) > 0",
+              "legendFormat": "{{controller}}"
             }
           ]
         },
@@ -413,7 +1014,7 @@ data:
           "collapsed": false,
           "gridPos": {
             "x": 0,
-            "y": 5,
+            "y": 26,
             "w": 24,
             "h": 1
           },
@@ -430,8 +1031,8 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 6,
-            "w": 8,
+            "y": 27,
+            "w": 6,
             "h": 8
           },
           "fieldConfig": {
@@ -526,9 +1127,9 @@ data:
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 8,
-            "y": 6,
-            "w": 8,
+            "x": 6,
+            "y": 27,
+            "w": 6,
             "h": 8
           },
           "fieldConfig": {
@@ -578,9 +1179,9 @@ data:
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 16,
-            "y": 6,
-            "w": 8,
+            "x": 12,
+            "y": 27,
+            "w": 6,
             "h": 8
           },
           "fieldConfig": {
@@ -621,31 +1222,18 @@ data:
           ]
         },
         {
-          "id": 10,
-          "type": "row",
-          "title": "Change propagation",
-          "collapsed": false,
-          "gridPos": {
-            "x": 0,
-            "y": 14,
-            "w": 24,
-            "h": 1
-          },
-          "panels": []
-        },
-        {
-          "id": 11,
+          "id": 38,
           "type": "timeseries",
-          "title": "Event-to-reconcile latency",
-          "description": "Time from a dependency change to the start of the reconcile that it triggers.",
+          "title": "Longest unready XR",
+          "description": "How long an unpaused XR has been unready or deleting.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 0,
-            "y": 15,
-            "w": 8,
+            "x": 18,
+            "y": 27,
+            "w": 6,
             "h": 8
           },
           "fieldConfig": {
@@ -680,47 +1268,42 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "histogram_quantile(0.5, sum by (le) (rate(crosswatch_event_to_reconcile_seconds_bucket{controller=~\"$controller\"}[$__rate_interval])))",
-              "legendFormat": "median"
-            },
-            {
-              "refId": "B",
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "histogram_quantile(0.9, sum by (le) (rate(crosswatch_event_to_reconcile_seconds_bucket{controller=~\"$controller\"}[$__rate_interval])))",
-              "legendFormat": "90th percentile"
-            },
-            {
-              "refId": "C",
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "histogram_quantile(0.99, sum by (le) (rate(crosswatch_event_to_reconcile_seconds_bucket{controller=~\"$controller\"}[$__rate_interval])))",
-              "legendFormat": "99th percentile"
+              "expr": "max by (controller) (crosswatch_composites_longest_unready_seconds{controller=~\"$controller\"})",
+              "legendFormat": "{{controller}}"
             }
           ]
         },
         {
-          "id": 12,
+          "id": 39,
+          "type": "row",
+          "title": "Safeguards",
+          "collapsed": false,
+          "gridPos": {
+            "x": 0,
+            "y": 35,
+            "w": 24,
+            "h": 1
+          },
+          "panels": []
+        },
+        {
+          "id": 40,
           "type": "timeseries",
-          "title": "Events",
-          "description": "Informer events received, events that matched a dependency, and XRs enqueued as a result.",
+          "title": "Held deletions",
+          "description": "Resources that pipelines no longer desire, and that the operator keeps.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 8,
-            "y": 15,
-            "w": 8,
+            "x": 0,
+            "y": 36,
+            "w": 6,
             "h": 8
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "ops",
+              "unit": "short",
               "min": 0,
               "custom": {
                 "lineWidth": 1,
@@ -750,42 +1333,24 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum(rate(crosswatch_events_received_total[$__rate_interval]))",
-              "legendFormat": "received"
-            },
-            {
-              "refId": "B",
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "sum(rate(crosswatch_events_matched_total{controller=~\"$controller\"}[$__rate_interval]))",
-              "legendFormat": "matched"
-            },
-            {
-              "refId": "C",
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "sum(rate(circuit_breaker_events_total{job=\"crosswatch\",controller=~\"$controller\"}[$__rate_interval]))",
-              "legendFormat": "XRs enqueued"
+              "expr": "max by (controller) (crosswatch_deletions_held{controller=~\"$controller\"})",
+              "legendFormat": "{{controller}}"
             }
           ]
         },
         {
-          "id": 25,
+          "id": 41,
           "type": "timeseries",
-          "title": "XRs in an update loop",
-          "description": "XRs that are throttled because of an update loop, and newly detected loops.",
+          "title": "Fail-closed webhooks: replicas",
+          "description": "While no replica responds, the API server rejects the deletion of namespaces and protected resources.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
           },
           "gridPos": {
-            "x": 16,
-            "y": 15,
-            "w": 8,
+            "x": 6,
+            "y": 36,
+            "w": 6,
             "h": 8
           },
           "fieldConfig": {
@@ -794,7 +1359,7 @@ data:
               "min": 0,
               "custom": {
                 "lineWidth": 1,
-                "fillOpacity": 20,
+                "fillOpacity": 5,
                 "showPoints": "never",
                 "stacking": {
                   "mode": "none"
@@ -820,17 +1385,229 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum by (controller) (crosswatch_circuits_open{controller=~\"$controller\"})",
-              "legendFormat": "{{controller}}"
+              "expr": "count(controller_runtime_webhook_requests_in_flight{job=\"crosswatch\",webhook=~\"/data/.*\"}) or vector(0)",
+              "legendFormat": "replicas"
+            }
+          ]
+        },
+        {
+          "id": 42,
+          "type": "timeseries",
+          "title": "Fail-closed webhooks: requests",
+          "description": "Checks of deletions, by HTTP status. A denial also has the status 200.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 12,
+            "y": 36,
+            "w": 6,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "reqps",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
             },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
             {
-              "refId": "B",
+              "refId": "A",
               "datasource": {
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum(increase(circuit_breaker_opens_total{job=\"crosswatch\",controller=~\"$controller\"}[$__rate_interval]))",
-              "legendFormat": "detected"
+              "expr": "label_replace(sum by (webhook, code) (rate(controller_runtime_webhook_requests_total{job=\"crosswatch\",webhook=~\"/data/.*|/providers/.*|/teardown|/validate-no-usages\"}[$__rate_interval])), \"webhook\", \"$1\", \"webhook\", \"/([^/]+).*\")",
+              "legendFormat": "{{webhook}} {{code}}"
+            }
+          ]
+        },
+        {
+          "id": 43,
+          "type": "timeseries",
+          "title": "Fail-closed webhooks: latency, p99",
+          "description": "The API server rejects a deletion whose check times out.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 18,
+            "y": 36,
+            "w": 6,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "label_replace(histogram_quantile(0.99, sum by (webhook, le) (rate(controller_runtime_webhook_latency_seconds_bucket{job=\"crosswatch\",webhook=~\"/data/.*|/providers/.*|/teardown|/validate-no-usages\"}[$__rate_interval]))), \"webhook\", \"$1\", \"webhook\", \"/([^/]+).*\")",
+              "legendFormat": "{{webhook}}"
+            }
+          ]
+        },
+        {
+          "id": 28,
+          "type": "row",
+          "title": "Rollouts",
+          "collapsed": false,
+          "gridPos": {
+            "x": 0,
+            "y": 44,
+            "w": 24,
+            "h": 1
+          },
+          "panels": []
+        },
+        {
+          "id": 29,
+          "type": "timeseries",
+          "title": "Unfinished rollouts",
+          "description": "The phase of each RolloutPolicy that is not Complete.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 45,
+            "w": 12,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "max by (policy, phase) (crosswatch_rollout_phase{phase!=\"Complete\"}) > 0",
+              "legendFormat": "{{policy}} {{phase}}"
+            }
+          ]
+        },
+        {
+          "id": 30,
+          "type": "timeseries",
+          "title": "XRs under a rollout policy",
+          "description": "The XRs that are behind, unhealthy or failed, per RolloutPolicy.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 12,
+            "y": 45,
+            "w": 12,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0,
+              "custom": {
+                "lineWidth": 1,
+                "fillOpacity": 5,
+                "showPoints": "never",
+                "stacking": {
+                  "mode": "none"
+                }
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom"
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "max by (policy, state) (crosswatch_rollout_xrs{state=~\"behind|unhealthy|failed\"})",
+              "legendFormat": "{{policy}} {{state}}"
             }
           ]
         },
@@ -841,7 +1618,7 @@ data:
           "collapsed": false,
           "gridPos": {
             "x": 0,
-            "y": 23,
+            "y": 53,
             "w": 24,
             "h": 1
           },
@@ -858,7 +1635,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 24,
+            "y": 54,
             "w": 8,
             "h": 8
           },
@@ -910,7 +1687,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 24,
+            "y": 54,
             "w": 8,
             "h": 8
           },
@@ -980,7 +1757,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 24,
+            "y": 54,
             "w": 8,
             "h": 8
           },
@@ -1028,7 +1805,7 @@ data:
           "collapsed": false,
           "gridPos": {
             "x": 0,
-            "y": 32,
+            "y": 62,
             "w": 24,
             "h": 1
           },
@@ -1045,7 +1822,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 33,
+            "y": 63,
             "w": 6,
             "h": 8
           },
@@ -1097,7 +1874,7 @@ data:
           },
           "gridPos": {
             "x": 6,
-            "y": 33,
+            "y": 63,
             "w": 6,
             "h": 8
           },
@@ -1149,7 +1926,7 @@ data:
           },
           "gridPos": {
             "x": 12,
-            "y": 33,
+            "y": 63,
             "w": 6,
             "h": 8
           },
@@ -1201,7 +1978,7 @@ data:
           },
           "gridPos": {
             "x": 18,
-            "y": 33,
+            "y": 63,
             "w": 6,
             "h": 8
           },
@@ -1249,7 +2026,7 @@ data:
           "collapsed": false,
           "gridPos": {
             "x": 0,
-            "y": 41,
+            "y": 71,
             "w": 24,
             "h": 1
           },
@@ -1266,7 +2043,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 42,
+            "y": 72,
             "w": 8,
             "h": 8
           },
@@ -1318,7 +2095,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 42,
+            "y": 72,
             "w": 8,
             "h": 8
           },
@@ -1370,7 +2147,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 42,
+            "y": 72,
             "w": 8,
             "h": 8
           },
@@ -1439,30 +2216,30 @@ data:
           ]
         },
         {
-          "id": 28,
+          "id": 44,
           "type": "row",
-          "title": "Rollouts",
+          "title": "Installation",
           "collapsed": false,
           "gridPos": {
             "x": 0,
-            "y": 50,
+            "y": 80,
             "w": 24,
             "h": 1
           },
           "panels": []
         },
         {
-          "id": 29,
+          "id": 45,
           "type": "timeseries",
-          "title": "Unfinished rollouts",
-          "description": "The phase of each RolloutPolicy that is not Complete.",
+          "title": "Replicas by version",
+          "description": "Replicas that Prometheus can scrape.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
           },
           "gridPos": {
             "x": 0,
-            "y": 51,
+            "y": 81,
             "w": 12,
             "h": 8
           },
@@ -1498,29 +2275,29 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (policy, phase) (crosswatch_rollout_phase{phase!=\"Complete\"}) > 0",
-              "legendFormat": "{{policy}} {{phase}}"
+              "expr": "sum by (version) (crosswatch_build_info)",
+              "legendFormat": "{{version}}"
             }
           ]
         },
         {
-          "id": 30,
+          "id": 46,
           "type": "timeseries",
-          "title": "XRs under a rollout policy",
-          "description": "The XRs that are behind, unhealthy or failed, per RolloutPolicy.",
+          "title": "Time until certificates expire",
+          "description": "The operator renews its own certificates after two thirds of their lifetime.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
           },
           "gridPos": {
             "x": 12,
-            "y": 51,
+            "y": 81,
             "w": 12,
             "h": 8
           },
           "fieldConfig": {
             "defaults": {
-              "unit": "short",
+              "unit": "s",
               "min": 0,
               "custom": {
                 "lineWidth": 1,
@@ -1550,8 +2327,8 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (policy, state) (crosswatch_rollout_xrs{state=~\"behind|unhealthy|failed\"})",
-              "legendFormat": "{{policy}} {{state}}"
+              "expr": "min by (certificate) (crosswatch_certificate_expiration_timestamp_seconds) - time()",
+              "legendFormat": "{{certificate}}"
             }
           ]
         }
@@ -1581,8 +2358,8 @@ spec:
         description: Either no XRs are being reconciled, or Prometheus cannot scrape
           the leader.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchnoleader
-        summary: Crosswatch has no leader.
-      expr: absent(crosswatch_shard_running)
+        summary: Crosswatch has no leader, or keeps losing it.
+      expr: count_over_time(absent(crosswatch_shard_running)[5m:30s]) > 3
       for: 5m
       labels:
         severity: critical
@@ -1592,7 +2369,8 @@ spec:
           being reconciled.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchshardnotrunning
         summary: A Crosswatch shard has no leader.
-      expr: max without (instance, pod) (crosswatch_shard_running) == 0
+      expr: count_over_time((max without (instance, pod) (crosswatch_shard_running)
+        == 0)[5m:30s]) > 3
       for: 5m
       labels:
         severity: critical
@@ -1614,56 +2392,47 @@ spec:
           change.'
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchwatchnotactive
         summary: Crosswatch cannot watch a kind that XRs depend on.
-      expr: max without (instance, pod) (crosswatch_watches{state=~"Starting|Forbidden|NotFound|Unwatchable|Failed"})
+      expr: max without (instance, pod) (crosswatch_watches{state=~"Starting|Forbidden|NotFound|Failed"})
         > 0
       for: 15m
       labels:
         severity: warning
+    - alert: CrosswatchWatchSilent
+      annotations:
+        description: The watch of {{ $labels.kind }} has received no event or bookmark
+          for {{ $value | humanizeDuration }}. XRs that depend on this kind can be
+          stale, although they are Healthy.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchwatchsilent
+        summary: A watch receives nothing.
+      expr: min without (instance, pod) (crosswatch_watch_idle_seconds) > 600
+      for: 5m
+      labels:
+        severity: warning
     - alert: CrosswatchSlowToReact
       annotations:
-        description: The 99th percentile of the event-to-reconcile latency of {{ $labels.controller
-          }} is {{ $value | humanizeDuration }}.
+        description: '{{ $value | humanizePercentage }} of the changes for {{ $labels.controller
+          }} are reconciled within 5 seconds. The objective is 99%.'
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchslowtoreact
-        summary: Reconciles start late after dependency changes.
+        summary: Changes are reconciled late.
       expr: |-
-        histogram_quantile(0.99,
+        sum without (instance, pod, le) (increase(crosswatch_event_to_reconcile_seconds_bucket{le=~"5|5[.]0"}[5m])) / (
 
-          sum without (instance, pod) (rate(crosswatch_event_to_reconcile_seconds_bucket[10m]))
-        ) > 5
+          sum without (instance, pod) (increase(crosswatch_event_to_reconcile_seconds_count[5m]))
+          + min without (instance, pod) (crosswatch_composites_waiting)
+        ) < 0.99
+      for: 10m
+      labels:
+        severity: warning
+    - alert: CrosswatchControllerErrors
+      annotations:
+        description: Reconciles of controller {{ $labels.controller }} keep failing.
+          The conditions of its objects can be out of date, so read the log of {{
+          $labels.job }}.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchcontrollererrors
+        summary: A Crosswatch controller keeps failing.
+      expr: sum without (instance, pod) (rate(controller_runtime_reconcile_errors_total{job=~"crosswatch|crosswatch-rbac-manager"}[5m]))
+        > 0
       for: 15m
-      labels:
-        severity: warning
-    - alert: CrosswatchFunctionErrors
-      annotations:
-        description: '{{ $value | humanizePercentage }} of calls to function {{ $labels.function_name
-          }} are failing. XRs that use it keep their last applied state.'
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchfunctionerrors
-        summary: Calls to a composition function are failing.
-      expr: |-
-        sum without (instance, pod, function_package, grpc_target, grpc_method, grpc_code, result_severity)
-
-          (rate(function_run_function_response_total{job="crosswatch",grpc_code!="OK"}[5m]))
-        / sum without (instance, pod, function_package, grpc_target, grpc_method, grpc_code, result_severity)
-
-          (rate(function_run_function_response_total{job="crosswatch"}[5m]))
-        > 0.1
-      for: 10m
-      labels:
-        severity: warning
-    - alert: CrosswatchReconcilesFail
-      annotations:
-        description: '{{ $value | humanizePercentage }} of the reconciles of {{ $labels.controller
-          }} are failing. The XRs keep their last applied state.'
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchreconcilesfail
-        summary: Several XRs of an XRD are failing to reconcile.
-      expr: |-
-        (
-
-          sum without (instance, pod, result) (rate(crosswatch_reconciles_total{result=~"failed|fatal"}[5m]))
-            / sum without (instance, pod, result) (rate(crosswatch_reconciles_total[5m]))
-          > 0.1
-        ) and sum without (instance, pod, result) (rate(crosswatch_reconciles_total{result=~"failed|fatal"}[5m])) > 0.06
-      for: 10m
       labels:
         severity: warning
     - alert: CrosswatchCompositesUnhealthy
@@ -1676,6 +2445,17 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: CrosswatchCompositesStuck
+      annotations:
+        description: An XR of {{ $labels.controller }} has been unready or deleting
+          for {{ $value | humanizeDuration }}.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchcompositesstuck
+        summary: An XR does not become ready, or does not finish deleting.
+      expr: min without (instance, pod) (crosswatch_composites_longest_unready_seconds)
+        > 3600
+      for: 5m
+      labels:
+        severity: info
     - alert: CrosswatchPackageUnhealthy
       annotations:
         description: '{{ $labels.kind }} {{ $labels.name }} has no healthy revision
@@ -1714,20 +2494,6 @@ spec:
         summary: XRs are in an update loop.
       expr: max without (instance, pod) (crosswatch_circuits_open) > 0
       for: 15m
-      labels:
-        severity: warning
-    - alert: CrosswatchAPIErrors
-      annotations:
-        description: '{{ $value | humanizePercentage }} of Crosswatch''s API requests
-          are throttled, fail with a server error or receive no response.'
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchapierrors
-        summary: Crosswatch's API requests are failing.
-      expr: |-
-        sum without (instance, pod, verb, reason, code) (rate(crosswatch_api_requests_total{code=~"429|5..|<error>"}[5m]))
-
-          / sum without (instance, pod, verb, reason, code) (rate(crosswatch_api_requests_total[5m]))
-        > 0.05
-      for: 10m
       labels:
         severity: warning
     - alert: CrosswatchPublicationStale
