@@ -325,6 +325,25 @@ func TestApplierDistinguishesEmptyFromAbsent(t *testing.T) {
 	}
 }
 
+func TestKeeps(t *testing.T) {
+	sent := object{"ports": []any{object{"port": int64(80), "name": ""}}}
+	for name, tc := range map[string]struct {
+		ports []any
+		want  bool
+	}{
+		"Defaulted":    {[]any{object{"port": int64(80), "protocol": "TCP"}}, true},
+		"Overwritten":  {[]any{object{"port": int64(81)}}, false},
+		"Filled":       {[]any{object{"port": int64(80), "name": "web"}}, false},
+		"FieldRemoved": {[]any{object{}}, false},
+		"ItemAdded":    {[]any{object{"port": int64(80)}, object{"port": int64(81)}}, false},
+		"ItemRemoved":  {nil, false},
+	} {
+		if got := keeps(object{"ports": tc.ports}, sent); got != tc.want {
+			t.Errorf("%s: got %t, want %t", name, got, tc.want)
+		}
+	}
+}
+
 func TestApplierEmptiesAList(t *testing.T) {
 	s := simapi.NewClient(t, crds, namespace)
 	a := NewApplier(s)

@@ -26,16 +26,31 @@ func isRewritten(in Request, stored *unstructured.Unstructured) bool {
 }
 
 func valuesDiffer(set fields, sent, stored any) bool {
-	_, isMap := sent.(map[string]any)
-	switch {
-	case sent == nil, isMap && isEmpty(sent):
-		return false // Defaults and other managers may fill it.
-	case !set.isLeaf():
-		return slices.ContainsFunc(set.partsOf(sent), func(p part) bool {
-			return valuesDiffer(set.at(p.key), first(p.values), first(resolve(p.key, stored).values))
-		})
-	case stored == nil:
-		return !isEmpty(sent) && !reflect.ValueOf(sent).IsZero() // Built-in kinds omit empty values.
+	if set.isLeaf() {
+		return !keeps(stored, sent)
 	}
-	return !isSame(sent, stored)
+	return slices.ContainsFunc(set.partsOf(sent), func(p part) bool {
+		return valuesDiffer(set.at(p.key), first(p.values), first(resolve(p.key, stored).values))
+	})
+}
+
+// keeps reports whether stored has all values of sent. Additional fields do not count, because the
+// API server sets defaults within atomic values too.
+func keeps(stored, sent any) bool {
+	switch sent := sent.(type) {
+	case nil:
+		return true
+	case map[string]any:
+		for name, value := range sent {
+			if field, _ := fieldOf(stored, name); !keeps(field, value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		items, _ := stored.([]any)
+		return slices.EqualFunc(items, sent, keeps)
+	}
+	omittedAsEmpty := stored == nil && reflect.ValueOf(sent).IsZero()
+	return omittedAsEmpty || isSame(sent, stored)
 }

@@ -49,7 +49,7 @@ func (a *Applier) Update(ctx context.Context, in Request) (*unstructured.Unstruc
 		return nil, Unchanged, apierror.Stable(err)
 	}
 	rec.version = versionOf(stored)
-	a.history.put(in.Owner, rec, !contains(stored.Object, in.Object.Object), a.now())
+	a.history.put(in.Owner, rec, !keeps(stored.Object, in.Object.Object), a.now())
 	return stored, outcome, nil
 }
 
