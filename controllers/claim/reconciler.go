@@ -127,7 +127,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if !fresh {
 		return s.requeueStale(ctx, req.Name)
 	}
-	handle.Cause() // observes the event latency, and attributes writes for the circuit breaker
+	cause := handle.Cause()
 	r.enqueueOrphans(req.NamespacedName, claim)
 	if claim == nil {
 		handle.Forget()
@@ -135,6 +135,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, nil
 	}
 	handle.Attach(func() engine.Attachment { return applyRecords{r.applier, claim.GetUID()} })
+	if cause == nil { // A resync repairs the values that admission has rewritten in the XR.
+		r.applier.ExpireRewritten(claim.GetUID())
+	}
 	return s.finish(s.reconcile(ctx))
 }
 

@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -31,17 +32,23 @@ import (
 const webDeployment = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}},
 	template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: original}]}}}}`
 
+// The API server adds an apiVersion to the atomic fieldRef, and omits hostNetwork.
+const defaultedDeployment = `{apiVersion: apps/v1, kind: Deployment, spec: {selector: {matchLabels: {app: api}}, strategy: {},
+	template: {metadata: {labels: {app: api}}, spec: {hostNetwork: false,
+	containers: [{name: api, image: api, env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]}]}}}}`
+
 func imageOf(deployment *unstructured.Unstructured) string {
 	containers, _, _ := unstructured.NestedSlice(deployment.Object, "spec", "template", "spec", "containers")
 	return containers[0].(map[string]any)["image"].(string)
 }
 
-// rewriteImages has a mutating webhook replace the image of webDeployment until stop is called.
-func (env *testEnv) rewriteImages() (stop func()) {
+// rewrite has a mutating webhook replace "original" with "rewritten" in objects of probe's kind, until
+// stop is called.
+func rewrite(env *framework.Env, probe *unstructured.Unstructured) (stop func()) {
 	env.T.Helper()
 	var stopped atomic.Bool
 	server := httptest.NewTLSServer(&admission.Webhook{Handler: admission.HandlerFunc(func(_ context.Context, req admission.Request) admission.Response {
-		if stopped.Load() {
+		if stopped.Load() || req.Kind.Kind != probe.GetKind() {
 			return admission.Allowed("")
 		}
 		return admission.PatchResponseFromRaw(req.Object.Raw, bytes.ReplaceAll(req.Object.Raw, []byte("original"), []byte("rewritten")))
@@ -49,13 +56,14 @@ func (env *testEnv) rewriteImages() (stop func()) {
 	env.T.Cleanup(server.Close)
 	ca := base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
 	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration,
-		metadata: {name: %s}, webhooks: [{name: images.example.org, admissionReviewVersions: [v1], sideEffects: None,
-		namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[1]s}}, clientConfig: {url: %q, caBundle: %s},
-		rules: [{apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments]}]}]}`, env.Namespace, server.URL, ca)})
+		metadata: {name: %s}, webhooks: [{name: rewrite.example.org, admissionReviewVersions: [v1], sideEffects: None,
+		clientConfig: {url: %q, caBundle: %s},
+		rules: [{apiGroups: [%s], apiVersions: ["*"], operations: [CREATE, UPDATE], resources: ["*"]}]}]}`,
+		env.Namespace, server.URL, ca, probe.GroupVersionKind().Group)})
 	env.Eventually("the webhook to take effect", func() (bool, string) {
-		probe := env.webDeployment()
-		err := env.Client.Create(env.T.Context(), probe, client.DryRunAll)
-		return imageOf(probe) == "rewritten", fmt.Sprint(err)
+		admitted := probe.DeepCopy()
+		err := env.Client.Create(env.T.Context(), admitted, client.DryRunAll)
+		return strings.Contains(fmt.Sprint(admitted.Object["spec"]), "rewritten"), fmt.Sprint(err)
 	})
 	return func() { stopped.Store(true) }
 }
@@ -69,11 +77,12 @@ func (env *testEnv) webDeployment() *unstructured.Unstructured {
 func TestAdmissionRewriteIsUndoneAfterItStops(t *testing.T) {
 	for name, tc := range map[string]struct {
 		ttl time.Duration
-		// trigger causes one more apply.
+		// applies is how many of the two Deployments the trigger has applied again.
+		applies int
 		trigger func(*testEnv, *unstructured.Unstructured, *skewedClock)
 	}{
-		"RequestedReconcile": {time.Hour, func(env *testEnv, xr *unstructured.Unstructured, _ *skewedClock) { env.Reconcile(xr) }},
-		"ExpiredResponse": {time.Second, func(env *testEnv, _ *unstructured.Unstructured, now *skewedClock) {
+		"RequestedReconcile": {time.Hour, 2, func(env *testEnv, xr *unstructured.Unstructured, _ *skewedClock) { env.Reconcile(xr) }},
+		"ExpiredResponse": {time.Second, 1, func(env *testEnv, _ *unstructured.Unstructured, now *skewedClock) {
 			now.offset.Add(int64(time.Minute))
 			env.waitForReconciles(4)
 		}},
@@ -86,17 +95,14 @@ func TestAdmissionRewriteIsUndoneAfterItStops(t *testing.T) {
 				return rsp, err
 			}
 			env, kind, _ := newEnvWithFunction(t, "from-spec", function, framework.ExactCounts, func(o *app.Options, _ *rest.Config) { o.Clock = now })
-			stop := env.rewriteImages()
-			xr := env.CreateXR(kind, "xr", env.ParseYAML("resources: {web: %s, plain: {apiVersion: v1, kind: ConfigMap, data: {}}}", webDeployment))
+			stop := rewrite(env.Env, env.webDeployment())
+			xr := env.CreateXR(kind, "xr", env.ParseYAML("resources: {web: %s, defaulted: %s}", webDeployment, defaultedDeployment))
 			env.WaitReady(xr)
 			env.Settle()
 
 			requests := env.RequestsDuring(func() { tc.trigger(env, xr, now) })
-			if name == "RequestedReconcile" { // It applies everything.
-				requests = slices.DeleteFunc(requests, func(r string) bool { return r != "patch deployments" })
-			}
-			if want := []string{"patch deployments"}; !slices.Equal(requests, want) {
-				t.Errorf("got requests %q, want %q", requests, want)
+			if n := len(slices.DeleteFunc(requests, func(r string) bool { return r != "patch deployments" })); n != tc.applies {
+				t.Errorf("got %d applies of Deployments, want %d", n, tc.applies)
 			}
 			env.expectImage("rewritten", 1)
 
@@ -109,7 +115,7 @@ func TestAdmissionRewriteIsUndoneAfterItStops(t *testing.T) {
 
 func TestResyncUndoesAnAdmissionRewrite(t *testing.T) {
 	env, kind, _ := newEnvWithFunction(t, "from-spec", framework.FromSpecFunction, func(o *app.Options, _ *rest.Config) { o.SyncInterval = time.Second })
-	stop := env.rewriteImages()
+	stop := rewrite(env.Env, env.webDeployment())
 	env.WaitReady(env.CreateXR(kind, "xr", env.ParseYAML("resources: {web: %s}", webDeployment)))
 	env.Settle()
 	env.waitForReconciles(2)
@@ -117,6 +123,19 @@ func TestResyncUndoesAnAdmissionRewrite(t *testing.T) {
 
 	stop()
 	env.expectImage("original", 2)
+}
+
+func TestResyncUndoesAnAdmissionRewriteOfAClaimsXR(t *testing.T) {
+	env := newClaimEnv(t)
+	env.restartOperator(func(o *app.Options, _ *rest.Config) { o.SyncInterval = time.Second })
+	stop := rewrite(env.Env.Env, env.NewXR(object{"size": "original"}))
+	claim := env.CreateClaim("db", object{"size": "original"})
+	env.WaitReady(claim)
+	env.Settle()
+	env.ExpectField(env.XROf(claim), "rewritten", "spec", "size")
+
+	stop()
+	env.WaitField(env.XROf(claim), "original", "spec", "size")
 }
 
 func (env *testEnv) expectImage(image string, generation int64) {
