@@ -5,6 +5,7 @@ package engine
 
 import (
 	"cmp"
+	"maps"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -14,32 +15,37 @@ import (
 // the dashboard in config/prometheus select its bucket.
 const latencyObjective = 5 * time.Second
 
-// A Backlog describes the XRs that have been due for more than five seconds. Shorter waits are left
-// out, because they also occur at rest.
+// timerTolerance replaces latencyObjective for an XR that no change has made due. Responses expire in
+// batches, so shorter waits also occur at rest.
+const timerTolerance = time.Minute
+
+// A Backlog describes the XRs whose reconcile is overdue, whether it is queued or running.
 type Backlog struct {
 	Waiting     int
 	LongestWait time.Duration
 }
 
-// Backlog covers the queued XRs, and those whose reconcile of a change has yet to end. It takes
-// linear time.
+// Backlog takes linear time.
 func (c *Controller) Backlog() Backlog {
-	waits := c.queue.Waits()
+	overdue := c.queue.Waits()
+	maps.DeleteFunc(overdue, func(xr types.NamespacedName, wait time.Duration) bool {
+		if c.causes.peek(xr) == nil {
+			return wait <= timerTolerance
+		}
+		return wait <= latencyObjective
+	})
 	now := c.engine.clock.Now()
 	c.mu.Lock()
-	for key, state := range c.states {
-		if !state.changeDue.IsZero() {
-			waits[key] = max(waits[key], now.Sub(state.changeDue))
+	for xr, state := range c.states {
+		if wait := now.Sub(state.changeDue); !state.changeDue.IsZero() && wait > latencyObjective {
+			overdue[xr] = max(overdue[xr], wait)
 		}
 	}
 	c.mu.Unlock()
 
-	var b Backlog
-	for _, wait := range waits {
-		if wait > latencyObjective {
-			b.Waiting++
-			b.LongestWait = max(b.LongestWait, wait)
-		}
+	b := Backlog{Waiting: len(overdue)}
+	for _, wait := range overdue {
+		b.LongestWait = max(b.LongestWait, wait)
 	}
 	return b
 }

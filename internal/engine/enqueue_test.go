@@ -88,7 +88,11 @@ func TestChangeWaitsUntilAReconcileCompletes(t *testing.T) {
 		runForASecond(Outcome{Aborted: true})
 		expect("after an aborted reconcile", Backlog{Waiting: 1, LongestWait: 7 * time.Second})
 		runForASecond(Outcome{})
+		c.queue.Get()
+		<-time.After(time.Minute)
 		expect("with only a timer", Backlog{})
+		<-time.After(time.Second)
+		expect("when the timer's reconcile hangs", Backlog{Waiting: 1, LongestWait: 61 * time.Second})
 
 		var m dto.Metric
 		if err := c.metrics.latency.(prometheus.Metric).Write(&m); err != nil {

@@ -46,8 +46,8 @@ type CompositeCounts struct {
 	Unhealthy int64 `json:"unhealthy"`
 }
 
-// Backlog describes the XRs that have been due for a reconcile for more than five seconds. They wait
-// for a worker, a turn, a function or the API server.
+// Backlog describes the XRs that are due and wait for a worker, a turn, a function or the API server.
+// An XR counts after five seconds or, if only a timer or a restart made it due, after a minute.
 type Backlog struct {
 	// Waiting is the number of these XRs.
 	Waiting int64 `json:"waiting"`

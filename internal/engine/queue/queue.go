@@ -286,14 +286,17 @@ func (q *Queue) Due(key types.NamespacedName) (due time.Time) {
 	return due
 }
 
-// Waits returns how long each XR's next reconcile has been due, if it is. It takes linear time.
+// Waits returns how long each XR that is queued or running has been due. It takes linear time.
 func (q *Queue) Waits() map[types.NamespacedName]time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	now := time.Now()
 	waits := map[types.NamespacedName]time.Duration{}
 	for key, it := range q.items {
-		if it.next != nil && it.next.due.Before(now) {
+		switch {
+		case it.running != nil:
+			waits[key] = now.Sub(it.running.due)
+		case it.line != nil:
 			waits[key] = now.Sub(it.next.due)
 		}
 	}
