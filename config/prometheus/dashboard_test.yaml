@@ -40,7 +40,7 @@ tests:
   - {series: 'controller_runtime_reconcile_errors_total{controller="revisions",job="crosswatch"}', values: 0+1x11}
   - {series: 'crosswatch_watches{state="Failed"}', values: 1x11}
   - {series: 'crosswatch_watches{state="Unwatchable"}', values: 5x11}
-  - {series: 'crosswatch_watch_idle_seconds{kind="Secret"}', values: 1000x11}
+  - {series: 'crosswatch_watch_idle_seconds{kind="Secret"}', values: 2000x11}
   - {series: 'crosswatch_watch_idle_seconds{kind="Node"}', values: 60x11}
   - {series: 'crosswatch_converged{controller="composite/xbuckets"}', values: 0x11}
   - {series: 'crosswatch_publication_success_timestamp_seconds', values: 0x11}

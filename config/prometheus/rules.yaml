@@ -65,9 +65,10 @@ spec:
           or are not reconciled when the objects change.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchwatchnotactive
 
-    # A quiet kind still gets bookmarks.
+    # A quiet kind still gets bookmarks. On Kubernetes 1.30 they depend on etcd's progress
+    # notifications, which by default can be more than 20 minutes apart.
     - alert: CrosswatchWatchSilent
-      expr: min without (instance, pod) (crosswatch_watch_idle_seconds) > 600
+      expr: min without (instance, pod) (crosswatch_watch_idle_seconds) > 1200
       for: 5m
       labels:
         severity: warning

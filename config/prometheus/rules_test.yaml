@@ -267,12 +267,12 @@ tests:
   input_series:
   - *leader
   - {series: 'crosswatch_watch_idle_seconds{kind="ConfigMap"}', values: 0+30x120}
-  - {series: 'crosswatch_watch_idle_seconds{kind="Node"}', values: 0+30x19 0+30x19 0+30x19 0+30x19 0+30x19 0+30x19}
+  - {series: 'crosswatch_watch_idle_seconds{kind="Node"}', values: 0+30x46 0+30x46 0+30x26}
   promql_expr_test:
   - expr: *first-firing
     eval_time: 1h
     exp_samples:
-    - {labels: '{alertname="CrosswatchWatchSilent",kind="ConfigMap"}', value: 930}
+    - {labels: '{alertname="CrosswatchWatchSilent",kind="ConfigMap"}', value: 1530}
 
 - name: one XR stays unready, while new XRs of another kind each need 40 minutes
   interval: 30s

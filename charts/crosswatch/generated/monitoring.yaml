@@ -137,7 +137,7 @@ data:
           "id": 33,
           "type": "stat",
           "title": "Waiting XRs",
-          "description": "XRs that have been due for more than 5 seconds.",
+          "description": "XRs whose reconcile is overdue.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -425,7 +425,7 @@ data:
           "id": 3,
           "type": "stat",
           "title": "Failed or silent watches",
-          "description": "Kinds whose watch has failed, is starting, or has received nothing for 15 minutes.",
+          "description": "Kinds whose watch has failed, is starting, or has received nothing for 25 minutes.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -486,7 +486,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "(((sum(crosswatch_watches{state=~\"Starting|Forbidden|NotFound|Failed\"} or crosswatch_watch_idle_seconds > bool 900)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "expr": "(((sum(crosswatch_watches{state=~\"Starting|Forbidden|NotFound|Failed\"} or crosswatch_watch_idle_seconds > bool 1500)) or vector(0)) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
               "legendFormat": "",
               "instant": true,
               "range": false
@@ -2404,7 +2404,7 @@ spec:
           stale, although they are Healthy.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchwatchsilent
         summary: A watch receives nothing.
-      expr: min without (instance, pod) (crosswatch_watch_idle_seconds) > 600
+      expr: min without (instance, pod) (crosswatch_watch_idle_seconds) > 1200
       for: 5m
       labels:
         severity: warning
