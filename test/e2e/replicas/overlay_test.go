@@ -34,7 +34,7 @@ func TestOverlaySelectsOnlyThePodsOfOneShard(t *testing.T) {
 	dir := t.TempDir()
 	framework.Must(t, os.CopyFS(dir, os.DirFS(framework.Path("config"))))
 	dir = filepath.Join(dir, "overlays/sharded")
-	base := "resources: [../../ha]\ncomponents: [../../../components/query-api]\n"
+	base := "resources: [../../ha]\n"
 	framework.Must(t, os.WriteFile(filepath.Join(dir, "base/kustomization.yaml"), []byte(base), 0o600))
 	out, err := framework.SharedCluster().Plane.Kubectl(t.Context(), "kustomize", dir)
 	framework.Must(t, err)
