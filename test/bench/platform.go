@@ -99,6 +99,9 @@ func parsePlatformOptions(args []string) (o platformOptions, err error) {
 			return o, fmt.Errorf("--workloads: %q is not one of %s", name, comparison.Workloads)
 		}
 	}
+	if o.runs(comparison.TTL) && !o.runs(comparison.XRs) {
+		return o, errors.New("--workloads: ttl uses the XRs of another workload: add xrs")
+	}
 	if *crdDir != "" {
 		if o.crdFiles, err = filepath.Glob(filepath.Join(*crdDir, "*.yaml")); len(o.crdFiles) < o.crds {
 			return o, errors.Join(err, fmt.Errorf("%s has %d YAML files, but --crd-count is %d", *crdDir, len(o.crdFiles), o.crds))
@@ -214,8 +217,11 @@ func (r *platformRun) measureCompositions(ctx context.Context) error {
 	defer stopObserver()
 	steps := []func(context.Context) error{r.warmUp}
 	if r.runs(comparison.XRs) {
-		steps = append(steps, r.measureStaged, r.measureCreations, r.measurePhases, r.checkSecrets, r.measureEdits, r.measureLongTTL,
-			func(ctx context.Context) error { return r.pauseAll(ctx, apps) })
+		steps = append(steps, r.measureStaged, r.measureCreations, r.measurePhases, r.checkSecrets, r.measureEdits)
+		if r.runs(comparison.TTL) {
+			steps = append(steps, r.measureLongTTL)
+		}
+		steps = append(steps, func(ctx context.Context) error { return r.pauseAll(ctx, apps) })
 	}
 	if r.runs(comparison.Chain) {
 		steps = append(steps, r.measureChain)

@@ -21,6 +21,7 @@ import (
 // These are the names of the workloads.
 const (
 	XRs       = "xrs"
+	TTL       = "ttl"
 	Chain     = "chain"
 	Wide      = "wide"
 	Scheduler = "scheduler"
@@ -40,7 +41,7 @@ const (
 )
 
 // Workloads lists the workloads in the order in which they run.
-var Workloads = []string{XRs, Chain, Wide, Scheduler, Provider}
+var Workloads = []string{XRs, TTL, Chain, Wide, Scheduler, Provider}
 
 // DryRunSuffix ends the keys of dry runs in Phase.RequestsByType.
 const DryRunSuffix = " (dry run)"

@@ -39,6 +39,9 @@ func (r *Result) figures(workload string) []figure {
 	switch workload {
 	case XRs:
 		r.addXRs(l)
+	case TTL:
+		scenario := fmt.Sprintf("%g seconds at rest, with long TTLs in Crosswatch", r.Parameters.RestSeconds)
+		r.addXRPhase(l, "long_ttl_", scenario, "", &r.LongTTL)
 	case Chain:
 		l.addLargeXR("chain_", fmt.Sprintf("A chain of %s resources", count(float64(r.Parameters.Chain))), &r.Chain)
 	case Wide:
@@ -53,33 +56,33 @@ func (r *Result) figures(workload string) []figure {
 	return l.all
 }
 
-func (r *Result) addXRs(l *figureList) {
-	phase := func(prefix, scenario, timeTitle string, p *Phase) {
-		l.start(prefix, scenario)
-		if timeTitle != "" {
-			l.add("time", timeTitle, "s", p.Seconds)
-		}
-		l.add("requests", "API requests", "", p.Requests)
-		l.add("pipeline_runs", "Pipeline runs", "", p.PipelineRuns)
-		if r.Parameters.Provider == "example" {
-			l.add("reconciles", "Reconciles", "", p.Reconciles)
-		}
-		l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
-		l.add("function_cpu", "Function CPU", "s", p.FunctionCPU)
-		l.add("apiserver_cpu", "API server CPU", "s", p.APIServerCPU)
+func (r *Result) addXRPhase(l *figureList, prefix, scenario, timeTitle string, p *Phase) {
+	l.start(prefix, scenario)
+	if timeTitle != "" {
+		l.add("time", timeTitle, "s", p.Seconds)
 	}
+	l.add("requests", "API requests", "", p.Requests)
+	l.add("pipeline_runs", "Pipeline runs", "", p.PipelineRuns)
+	if r.Parameters.Provider == "example" {
+		l.add("reconciles", "Reconciles", "", p.Reconciles)
+	}
+	l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
+	l.add("function_cpu", "Function CPU", "s", p.FunctionCPU)
+	l.add("apiserver_cpu", "API server CPU", "s", p.APIServerCPU)
+}
+
+func (r *Result) addXRs(l *figureList) {
 	atRest := fmt.Sprintf("%g seconds at rest", r.Parameters.RestSeconds)
-	phase("create_", fmt.Sprintf("Create %d XRs", r.Parameters.XRs), "Time until all are Ready", &r.Create)
-	phase("rest_", atRest, "", &r.Rest)
+	r.addXRPhase(l, "create_", fmt.Sprintf("Create %d XRs", r.Parameters.XRs), "Time until all are Ready", &r.Create)
+	r.addXRPhase(l, "rest_", atRest, "", &r.Rest)
 	l.add("memory", "Operator memory", "MiB", r.Rest.ResidentMiB)
-	phase("long_ttl_", atRest+", with long TTLs in Crosswatch", "", &r.LongTTL)
-	phase("change_", "Change the EnvironmentConfig", "Time until all show it", &r.Change)
+	r.addXRPhase(l, "change_", "Change the EnvironmentConfig", "Time until all show it", &r.Change)
 	l.start("", "One XR")
 	l.add("edit_one", "Time to apply an edit", "ms", median(r.EditOne))
 	l.add("create_one", "Time from creation to Ready", "ms", median(r.CreateOne))
 	l.add("staged", "Time for four dependent stages", "s", median(r.Staged))
 	l.start("", "All phases above")
-	l.add("peak_memory", "Peak operator memory", "MiB", max(r.Change.PeakMiB, r.LongTTL.PeakMiB))
+	l.add("peak_memory", "Peak operator memory", "MiB", r.Change.PeakMiB)
 }
 
 func (r *Result) addScheduler(l *figureList) {
