@@ -40,6 +40,7 @@ func TestFrozenWatchIsReportedAsIdle(t *testing.T) {
 	env.startReplica(proxied)
 	env.populate()
 	idle := func() int { return env.gauge("crosswatch_watch_idle_seconds", "kind", "ConfigMap") }
+	env.expectPropagation() // The API server sends no bookmark until the resource version has advanced.
 	env.Eventually("the first bookmark, after about a minute", func() (bool, string) { return idle() > 0, "" })
 
 	env.freeze(faults.Resource("", "configmaps"))
