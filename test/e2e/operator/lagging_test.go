@@ -78,8 +78,8 @@ func TestWatchThatStartsAfterItsCRDIsDeletedFails(t *testing.T) {
 
 	server.lagging.Store(true)
 	env.Delete(crd)
+	// The XR can also report an error before the next informer starts, so reconcile it afterwards.
+	env.Eventually("an informer to start after the deletion", func() (bool, string) { return !server.lagging.Load(), "" })
+	env.Reconcile(xr)
 	env.WaitSyncError(xr, "late-kind", `"it"`, framework.LateKind.Kind)
-	if server.lagging.Load() {
-		t.Error("no informer started after the deletion")
-	}
 }
