@@ -61,6 +61,21 @@ func (env *testEnv) waitForEvent(obj client.Object, reason, text string) {
 	})
 }
 
+// hasColumns checks the named default columns of a DependencyWatchStatus.
+func (env *testEnv) hasColumns(name string, want map[string]string) framework.Check {
+	return func() (bool, string) {
+		out, err := env.Cluster.Plane.Kubectl(env.T.Context(), "get", "dependencywatchstatus", name)
+		header, row, _ := strings.Cut(out, "\n")
+		columns, values := strings.Fields(header), strings.Fields(row)
+		ok := err == nil && len(columns) == len(values)
+		for column, value := range want {
+			i := slices.Index(columns, column)
+			ok = ok && i >= 0 && values[i] == value
+		}
+		return ok, fmt.Sprint(out, err)
+	}
+}
+
 func TestRejectedRevisionIsReported(t *testing.T) {
 	env := newEnv(t)
 	env.StartOperator()
