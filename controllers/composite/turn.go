@@ -27,7 +27,7 @@ import (
 // allocations, also after a restart and while a watch is behind. It does the same for its composed
 // resources of the selected kinds, because a function usually keeps an allocation that it observes.
 //
-// It needs no lock, because a reconcile reads sequentially.
+// It needs no lock, because only the reconcile's goroutine calls a cluster.Host and its readers.
 type turnTaker struct {
 	client dynamic.Interface
 	// held is the turn that the reconcile has, and wanted the one for which it yields. Either may be nil.

@@ -210,3 +210,29 @@ func TestCRDEventDoesNotAffectOtherWatches(t *testing.T) {
 		}
 	})
 }
+
+func TestReconcileWaitsOnceForAWatchThatHangs(t *testing.T) {
+	simulate(t, func(t *testing.T, admin *rest.Config) {
+		f := enginetest.NewFault(enginetest.Hang, "/configmaps")
+		fx := enginetest.New(t, enginetest.WithTransport(admin, f.Wrap))
+		ns := fx.Namespace()
+		c := fx.Start("xrs", leases)
+
+		r := c.Begin(someXR)
+		_, first := r.Require(t.Context(), requires(named(configMaps, ns, "a")))
+		timedOut := time.Now()
+		_, required := r.Require(t.Context(), requires(named(configMaps, ns, "b")))
+		_, composed := r.Depend(t.Context(), named(configMaps, ns, "c"))
+		for _, err := range []error{first, required, composed} {
+			if !apierror.IsWatchStarting(err) {
+				t.Errorf("got %v, want the error of a watch that is starting", err)
+			}
+		}
+		if waited := time.Since(timedOut); waited > 0 {
+			t.Errorf("the later references waited for %s of simulated time", waited)
+		}
+		if references := c.Tracker().References(someXR); len(references) != 3 {
+			t.Errorf("got the references %v, want all three", references)
+		}
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 
@@ -24,7 +25,7 @@ import (
 //  3. Track, Fail, MarkTracked or Forget, to commit the dependencies.
 //  4. Finish.
 //
-// Except for Cause, Attach, CatchUp and Finish, the methods are safe for concurrent use.
+// It is not safe for concurrent use.
 type Reconcile struct {
 	controller *Controller
 	key        types.NamespacedName
@@ -33,6 +34,8 @@ type Reconcile struct {
 	cause      *Cause          // set by Cause
 	due        time.Time       // when the cause became due
 	caughtUp   map[string]bool // the references that CatchUp has checked
+	// starting has the error of each watch for which the reconcile has stopped waiting.
+	starting map[schema.GroupVersionKind]error
 }
 
 // Begin starts a reconcile. A recreated object starts without state or dependencies.
@@ -41,7 +44,7 @@ func (c *Controller) Begin(key types.NamespacedName) *Reconcile {
 	if !fresh && object != nil {
 		c.queue.Postpone(key, apply.StaleCacheTimeout)
 	}
-	return &Reconcile{controller: c, key: key, object: object, fresh: fresh}
+	return &Reconcile{controller: c, key: key, object: object, fresh: fresh, starting: map[schema.GroupVersionKind]error{}}
 }
 
 // Object returns the object that Begin read from the cache, or nil if it does not exist. It must

@@ -14,6 +14,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
 // Require records a requirement of the XR, starts the kind's watch, waits up to a second for it to
@@ -27,7 +28,7 @@ func (r *Reconcile) Require(ctx context.Context, required dependency.Requirement
 	if err := c.engine.authorize(r.key, required); err != nil {
 		return nil, err
 	}
-	informer, err := c.engine.watches.Record(ctx, subscriber{c}, r.key, required.Reference.GVK, func() { c.tracker.Require(r.key, required) })
+	informer, err := r.record(ctx, required.Reference.GVK, func() { c.tracker.Require(r.key, required) })
 	if err != nil {
 		return nil, c.engine.preferDenial(ctx, r.key, required, err)
 	}
@@ -37,6 +38,21 @@ func (r *Reconcile) Require(ctx context.Context, required dependency.Requirement
 	// The scope is known only now. The policy is checked again, because naming the XR's own
 	// namespace must not grant access to a cluster-scoped object.
 	return r.Require(ctx, clusterScoped(required))
+}
+
+// record is watch.Manager.Record, but waits only once for each kind. Otherwise many references to a
+// kind whose watch hangs would occupy a worker for long. The XR is enqueued when the watch has synced.
+func (r *Reconcile) record(ctx context.Context, gvk schema.GroupVersionKind, track func()) (*store.Informer, error) {
+	if err := r.starting[gvk]; err != nil {
+		track() // The kind is already referenced, and so is watched.
+		return nil, err
+	}
+	c := r.controller
+	informer, err := c.engine.watches.Record(ctx, subscriber{c}, r.key, gvk, track)
+	if apierror.IsWatchStarting(err) {
+		r.starting[gvk] = err
+	}
+	return informer, err
 }
 
 // preferDenial replaces the error of a watch if the kind's policy denies the requirement anyway. The
@@ -75,7 +91,7 @@ func (e *Engine) withClusterScoped(required []dependency.Requirement) []dependen
 // may exclude the resource.
 func (r *Reconcile) Depend(ctx context.Context, composed dependency.Reference) (*store.Informer, error) {
 	c := r.controller
-	informer, err := c.engine.watches.Record(ctx, subscriber{c}, r.key, composed.GVK, func() { c.tracker.Depend(r.key, composed) })
+	informer, err := r.record(ctx, composed.GVK, func() { c.tracker.Depend(r.key, composed) })
 	if err != nil {
 		return nil, err
 	}

@@ -83,14 +83,11 @@ func (b *baseline) preview(ctx context.Context, key objectKey, tracker *dependen
 	box.tracker = tracker
 	err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
 	maps.DeleteFunc(box.writes, func(key objectKey, c change) bool { return box.isSame(key, c.before, c.after) })
-	o := outcome{writes: box.writes, warnings: box.Warnings, required: sets.New[schema.GroupKind](), err: err}
+	o := outcome{writes: box.writes, warnings: box.Warnings, required: sets.New(box.requiredKinds...), err: err}
 	_, o.failsInCluster = storedFailure(box.Stored)
 	failsEarly := err != nil && !box.composed
 	if !w.kinds[key.Kind].isClaim {
 		o.stopped = failsEarly || isPaused(box.Stored)
-	}
-	for kind := range box.requiredKinds.Range {
-		o.required.Insert(kind.(schema.GroupKind))
 	}
 	return o
 }

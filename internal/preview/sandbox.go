@@ -6,7 +6,6 @@ package preview
 import (
 	"cmp"
 	"context"
-	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -38,7 +37,7 @@ type Composition struct {
 }
 
 // A Sandbox is the environment of one previewed reconcile. All objects are shared and must not be
-// modified. Only Require is safe for concurrent use.
+// modified. It is not safe for concurrent use.
 type Sandbox struct {
 	// Object is the XR or claim in the proposed state, or nil if it would be deleted. Stored is its
 	// current state, or nil if it is new.
@@ -63,8 +62,8 @@ type Sandbox struct {
 	conditionsChange bool
 	// composed is true if the pipeline has completed, even if a write has failed.
 	composed bool
-	// requiredKinds has a schema.GroupKind as a key for each requirement of the pipeline.
-	requiredKinds sync.Map
+	// requiredKinds has the kind of each requirement of the pipeline, and may repeat one.
+	requiredKinds []schema.GroupKind
 	// requirements are those of the pipeline's last run.
 	requirements []dependency.Requirement
 	// recreated has the desired objects that Crossplane would create again after it has deleted them.
@@ -107,7 +106,7 @@ func (*Sandbox) Wrote(*unstructured.Unstructured) {}
 // Require implements cluster.Host.
 func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {
 	if r.From != dependency.Connection {
-		b.requiredKinds.Store(r.Reference.GVK.GroupKind(), true)
+		b.requiredKinds = append(b.requiredKinds, r.Reference.GVK.GroupKind())
 	}
 	informer, confinedTo, err := b.walk.view.RequireConfined(b.key.NamespacedName, r)
 	b.track(r.Reference, informer)

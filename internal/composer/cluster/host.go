@@ -39,6 +39,8 @@ type CachedObjects interface {
 //
 // Require and Depend record a dependency of the XR, and start the kind's watch before they return a reader.
 // If the watch fails, the error is an *apierror.WatchError and the dependency is still recorded.
+//
+// Only the reconcile's goroutine calls a Host and its readers, so they need not be safe for concurrent use.
 type Host interface {
 	functionrunner.SeedSource
 	Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error)

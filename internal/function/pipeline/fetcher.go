@@ -11,7 +11,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 )
 
-// A Fetcher provides the resources that a pipeline requires. It must be safe for concurrent use.
+// A Fetcher provides the resources that a pipeline requires. The pipeline calls it and its Readers
+// only from the goroutine that called Run.
 type Fetcher interface {
 	// Require returns a Reader for the requirement's kind. The pipeline calls it before each read, so
 	// that an implementation can record the dependency and start a watch.

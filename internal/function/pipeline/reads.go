@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -52,38 +51,31 @@ func newReadCache(step Step, schemas SchemaSource) *readCache {
 	return &readCache{step: step, schemas: schemas, fetched: map[string][]item{}, resources: map[string]*Resources{}}
 }
 
-// fetch records each requirement as a dependency and then reads it.
+// fetch records each requirement as a dependency and then reads it. It continues after an error, so
+// that the watches of all kinds start.
 func (r *readCache) fetch(ctx context.Context, wanted []dependency.Requirement) []item {
 	items := make([]item, len(wanted))
-	readers := make([]Reader, len(wanted))
-	known := make([]bool, len(wanted))
-
-	// Start the watches concurrently, because each may take a second to sync.
-	var recording sync.WaitGroup
 	for i, want := range wanted {
-		items[i], known[i] = r.find(want)
-		if known[i] {
-			continue
+		it, known := r.find(want)
+		if !known {
+			it = r.fetchItem(ctx, want)
+			r.fetched[want.Name] = append(r.fetched[want.Name], it)
 		}
-		recording.Go(func() {
-			readers[i], items[i].err = r.require(ctx, want)
-		})
-	}
-	recording.Wait()
-
-	for i := range items {
-		if known[i] {
-			continue
-		}
-		if items[i].err == nil {
-			items[i].err = r.read(ctx, &items[i], readers[i])
-		}
-		if items[i].err != nil {
-			items[i].err = fmt.Errorf("requirement %s: %w", quote(items[i].requirement.Name), items[i].err)
-		}
-		r.fetched[wanted[i].Name] = append(r.fetched[wanted[i].Name], items[i])
+		items[i] = it
 	}
 	return items
+}
+
+func (r *readCache) fetchItem(ctx context.Context, want dependency.Requirement) item {
+	it := item{requirement: want}
+	from, err := r.require(ctx, want)
+	if err == nil {
+		err = r.read(ctx, &it, from)
+	}
+	if err != nil {
+		it.err = fmt.Errorf("requirement %s: %w", quote(want.Name), err)
+	}
+	return it
 }
 
 // find returns the item for a requirement if that needs no read.
