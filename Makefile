@@ -49,7 +49,7 @@ help: ## List the targets.
 
 .PHONY: build
 build: ## Build the operator: bin/crosswatch.
-	@hack/go-build.sh bin/ '$(LDFLAGS)' ./cmd/crosswatch
+	@GOFLAGS='$(GOFLAGS) $(filter -race,$(TESTFLAGS))' hack/go-build.sh bin/ '$(LDFLAGS)' ./cmd/crosswatch
 
 .PHONY: build-plugin
 build-plugin: ## Build the kubectl plugin and its completion helper: bin/kubectl-crosswatch.
@@ -198,9 +198,9 @@ test-all: build controlplane test-modules test-integration ## Run all tests that
 	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestTenantReaches|TestAPIServer|Missed|TestOperatorMatches' ./test/sim/... $(ARGS)
 
 .PHONY: test-race
-test-race: controlplane ## Test the tracker, the engine and the function runner with the race detector. Needs a C compiler.
-	CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci ./test/integration/engine \
-		./internal/dependency/... ./internal/engine/... ./internal/function/... ./internal/history/... $(ARGS)
+test-race: controlplane ## Run the unit tests, the short simulations and the engine's integration tests with the race detector. Needs a C compiler.
+	CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci ./test/integration/engine $(UNIT) $(ARGS)
+	CGO_ENABLED=1 $(GO_TEST) -race -count 1 -short ./test/sim/... $(ARGS)
 
 .PHONY: test-sim
 test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run only the simulated scenarios, with SEED=1. SERVER=real uses a control plane.

@@ -4,6 +4,7 @@
 package framework
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -72,7 +73,7 @@ func (env *Env) StartProcess(flags ...string) *Process {
 		_ = cmd.Wait() // ProcessState records the exit status
 		_ = log.Close()
 	}()
-	env.T.Cleanup(func() { p.showLog(log.Name()) })
+	env.T.Cleanup(func() { p.checkLog(log.Name()) })
 	env.Operators = append(env.Operators, p)
 	return p
 }
@@ -113,10 +114,14 @@ func (p *Process) end(signal os.Signal) {
 	}
 }
 
-func (p *Process) showLog(path string) {
+func (p *Process) checkLog(path string) {
+	content, err := os.ReadFile(path)
+	// A killed process has no exit status that could report a race.
+	if _, report, found := bytes.Cut(content, []byte("WARNING: DATA RACE")); found {
+		p.t.Errorf("process %d has a data race:%s", p.cmd.Process.Pid, report[:min(len(report), 8000)])
+	}
 	if !p.t.Failed() {
 		return
 	}
-	content, err := os.ReadFile(path)
 	p.t.Logf("log of process %d (%v):\n%s", p.cmd.Process.Pid, err, content[max(0, len(content)-4000):])
 }
