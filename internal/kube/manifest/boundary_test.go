@@ -202,7 +202,12 @@ func TestOnlyRemoteURLsAreFetched(t *testing.T) {
 	web := httptest.NewServer(http.FileServer(http.Dir("repo/base")))
 	defer web.Close()
 
+	// Git runs this in place of ssh, with the remote command as its last argument.
+	t.Setenv("GIT_SSH_COMMAND", "echo connected >&2")
+	t.Setenv("GIT_SSH_VARIANT", "simple")
+
 	const local = "transport 'file' not allowed"
+	const ssh = "transport 'ssh' not allowed"
 	for _, tc := range []struct{ url, want, message string }{
 		{url: web.URL + "/a.yaml", want: "a"},
 		{url: remote.URL + "/job//overlay", want: "cloned"},
@@ -212,10 +217,18 @@ func TestOnlyRemoteURLsAreFetched(t *testing.T) {
 		{url: "FILE://$PWD/job//app", message: local},
 		{url: "git@host/../../job//app", message: local},
 		{url: "file://$PWD/job?ref=--upload-pack=cat $PWD/job/a.yaml >/dev/stderr", message: local},
+		{url: "ssh://git@example.org/org/repo?ref=--upload-pack=id", message: ssh},
+		{url: "git@example.org:org/repo?ref=--upload-pack=id", message: ssh},
 	} {
 		writeFiles(t, files{"repo/app/Kustomization": "resources: ['" + tc.url + "']"})
 		if got, err := readNames(t, "repo/app"); got != tc.want || !strings.Contains(fmt.Sprint(err), tc.message) {
 			t.Errorf("%s: got %q and %v, want %q and %q", tc.url, got, err, tc.want, tc.message)
 		}
+	}
+
+	t.Setenv("GIT_ALLOW_PROTOCOL", "ssh")
+	writeFiles(t, files{"repo/app/Kustomization": "resources: ['ssh://git@example.org/org/repo']"})
+	if _, err := readNames(t, "repo/app"); !strings.Contains(fmt.Sprint(err), "connected git@example.org") {
+		t.Errorf("got %v, want a connection once the user allows SSH", err)
 	}
 }

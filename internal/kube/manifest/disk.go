@@ -57,13 +57,14 @@ func (d *confinedDisk) boundaryFor(path string) boundary {
 	return d.within
 }
 
-// forbidLocalClones stops Git from fetching a base from this machine, unless the user has chosen
-// the protocols. A local URL reads any repository, and with "?ref=--upload-pack=" it runs a command.
+// restrictGitProtocols lets Git fetch a base only over HTTP, unless the user has chosen the protocols.
+// A local URL reads any repository. With "?ref=--upload-pack=", it runs a command on this machine,
+// and an SSH URL runs one on the server.
 // Kustomize v0.21 has no option for its Git commands, so this sets the environment of the process.
-func forbidLocalClones() error {
+func restrictGitProtocols() error {
 	const variable = "GIT_ALLOW_PROTOCOL"
 	if _, ok := os.LookupEnv(variable); ok {
 		return nil
 	}
-	return os.Setenv(variable, "http:https:ssh")
+	return os.Setenv(variable, "http:https")
 }

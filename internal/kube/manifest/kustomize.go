@@ -109,7 +109,7 @@ func build(disk *confinedDisk, path string) ([]byte, error) {
 	if kustomization.Kind == types.ComponentKind {
 		return nil, nil
 	}
-	if err := forbidLocalClones(); err != nil {
+	if err := restrictGitProtocols(); err != nil {
 		return nil, err
 	}
 	options := krusty.MakeDefaultOptions()
