@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -19,14 +20,15 @@ import (
 
 // An object's resource names are annotations, so a tenant can make an object in its namespace pose as
 // any resource of a cluster-scoped XR. Only the pipeline knows where a resource belongs. Some
-// functions repeat the observed namespace, so a run that did not observe the resource counts too.
+// functions repeat the observed name and namespace, so a run that did not observe the resource counts
+// too.
 
 // otherNamespace returns the OtherNamespace of a resource, given the namespace in the last run.
 func (d *renderer) otherNamespace(res *model.Resource, requested string) string {
 	if d.State.Scope == v1.ScopeNamespaced || res.Ref.Namespace == "" {
 		return ""
 	}
-	for _, namespace := range []string{requested, d.State.UnobservedNamespaces[res.Name]} {
+	for _, namespace := range []string{requested, d.State.Unobserved[res.Name].Namespace} {
 		if namespace != "" && namespace != res.Ref.Namespace && d.State.ObservedAt(res.Ref) != nil {
 			return namespace
 		}
@@ -34,13 +36,24 @@ func (d *renderer) otherNamespace(res *model.Resource, requested string) string 
 	return ""
 }
 
-// recordNamespaces updates the state's UnobservedNamespaces after a run on n.view.
-func (n *Naming) recordNamespaces(desired map[string]*fnv1.Resource) {
+// recordRun notes where a run on n.view has put each resource.
+func (n *Naming) recordRun(desired map[string]*fnv1.Resource) {
 	for name, resource := range desired {
-		if n.view[name] == nil {
-			n.state.UnobservedNamespaces[name] = identifyingFields(resource).GetNamespace()
+		switch o := n.view[name]; {
+		case o == nil:
+			fields := identifyingFields(resource)
+			n.state.Unobserved[name] = types.NamespacedName{Namespace: fields.GetNamespace(), Name: fields.GetName()}
+		case isNamesakeElsewhere(o, resource):
+			n.namesakes[name] = o
 		}
 	}
+}
+
+// isNamesakeElsewhere reports whether the resource has the object's name in another namespace.
+func isNamesakeElsewhere(o *model.Observation, resource *fnv1.Resource) bool {
+	fields := identifyingFields(resource)
+	bothNamespaced := o.Ref.Namespace != "" && fields.GetNamespace() != ""
+	return bothNamespaced && fields.GetNamespace() != o.Ref.Namespace && fields.GetName() == o.Ref.Name
 }
 
 // dropContested removes a namespaced object from the view if an object outside its namespace has the
@@ -58,18 +71,27 @@ func dropContested(s *model.State, v view) {
 
 // FindImpostors sets the state's Impostors. It must follow the last run, whose desired state it receives.
 //
-// If the XR's records do not list an observed object's resource in the object's namespace, the pipeline
-// must desire the same namespace in a run that does not observe it. That is rare: the name was
-// forged, or a write of the status has failed.
+// An object is a suspect if the XR's records do not list its resource in its namespace, or if that
+// resource has the object's name in another namespace. Only a run that does not observe the resource
+// can clear it. Suspects are rare: a resource name was forged, a write of the status has failed, or
+// the pipeline has changed a namespace.
 func (n *Naming) FindImpostors(desired *fnv1.State, run func(observed *fnv1.State) (*fnv1.State, error)) error {
+	if n.state.Scope == v1.ScopeNamespaced {
+		return nil
+	}
 	all := n.view
 	suspects := n.unrecorded(desired)
+	// The last run may have observed another object, to which the repeated name led an earlier run.
+	for name, o := range n.namesakes {
+		if isNamesakeElsewhere(o, desired.GetResources()[name]) {
+			suspects[name] = o
+		}
+	}
 	n.state.Impostors = suspects
 	// A staged pipeline desires a resource only once it observes an earlier one, so this repeats.
 	for {
-		maps.DeleteFunc(suspects, func(name string, _ *model.Observation) bool {
-			namespace, ran := n.state.UnobservedNamespaces[name]
-			return ran && namespace == identifyingFields(desired.GetResources()[name]).GetNamespace()
+		maps.DeleteFunc(suspects, func(name string, o *model.Observation) bool {
+			return n.isCleared(name, o, desired.GetResources()[name])
 		})
 		proven := maps.Clone(all)
 		maps.DeleteFunc(proven, func(name string, _ *model.Observation) bool { return suspects[name] != nil })
@@ -88,16 +110,26 @@ func (n *Naming) FindImpostors(desired *fnv1.State, run func(observed *fnv1.Stat
 		if err != nil {
 			return err
 		}
-		n.recordNamespaces(unobserved.GetResources())
+		n.recordRun(unobserved.GetResources())
 	}
+}
+
+// isCleared reports whether the suspect has not chosen where the resource is written. It can give its
+// name only to a resource of its own kind and namespace. The namespace alone proves nothing, because
+// a cluster-scoped kind ignores it.
+func (n *Naming) isCleared(name string, suspect *model.Observation, resource *fnv1.Resource) bool {
+	fields := identifyingFields(resource)
+	unobserved, ran := n.state.Unobserved[name]
+	if !ran || unobserved.Namespace != fields.GetNamespace() {
+		return false
+	}
+	belongsThere := suspect.Ref.Namespace == unobserved.Namespace && isKindOf(suspect, resource)
+	return belongsThere || unobserved.Name == fields.GetName()
 }
 
 // unrecorded returns the namespaced objects of desired resources that the XR's records do not cover.
 // An XR without records trusts its objects, as after a takeover or a restore.
 func (n *Naming) unrecorded(desired *fnv1.State) view {
-	if n.state.Scope == v1.ScopeNamespaced {
-		return nil
-	}
 	records := sets.New(n.state.XR.Records().Namespaces...)
 	found := view{}
 	for name, o := range n.view {

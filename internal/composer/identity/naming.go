@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -37,6 +38,8 @@ type Naming struct {
 	// view is that of the next run, and tried has the earlier views of the same names.
 	view  view
 	tried []view
+	// namesakes has the observed objects whose names a run has desired in another namespace.
+	namesakes view
 
 	failure  error    // of the last run with trials that had a fatal result
 	untested []string // the stored names of the objects in such trials
@@ -44,8 +47,8 @@ type Naming struct {
 
 // NewNaming returns a Naming that follows the moves of a Composition.
 func NewNaming(state *model.State, moves xr.Moves) *Naming {
-	state.UnobservedNamespaces = map[string]string{}
-	n := &Naming{state: state, mover: mover{moves: moves, trials: map[model.Identity]string{}, tried: sets.New[trial]()}}
+	state.Unobserved = map[string]types.NamespacedName{}
+	n := &Naming{state: state, namesakes: view{}, mover: mover{moves: moves, trials: map[model.Identity]string{}, tried: sets.New[trial]()}}
 	n.propose()
 	return n
 }
@@ -68,7 +71,7 @@ func (n *Naming) Observed() (*fnv1.State, error) {
 // Accept receives the result of a run. It returns false if it needs another, and otherwise the pipeline's error.
 func (n *Naming) Accept(desired *fnv1.State, failure error) (done bool, err error) {
 	if failure == nil {
-		n.recordNamespaces(desired.GetResources())
+		n.recordRun(desired.GetResources())
 	}
 	for ran := n.view; ; {
 		if done, err := n.accept(desired.GetResources(), failure); done {

@@ -41,9 +41,9 @@ type State struct {
 	Unproven []*Observation
 	// ConnectionSecret is the XR's own connection Secret, or zero.
 	ConnectionSecret Observation
-	// UnobservedNamespaces has, by resource name, the namespace that the pipeline desired in its last
-	// run that did not observe the resource. An identity.Naming sets it.
-	UnobservedNamespaces map[string]string
+	// Unobserved has, by resource name, the namespace and name that the pipeline desired in its last
+	// run that did not observe the resource. Either can be empty. An identity.Naming sets it.
+	Unobserved map[string]types.NamespacedName
 	// Impostors has the objects that may only pose as the resources under whose names the pipeline
 	// observed them. An identity.Naming sets it.
 	Impostors map[string]*Observation

@@ -203,7 +203,8 @@ func (o *observer) observeDesired(ctx context.Context, res *model.Resource) erro
 	if res.Err != nil {
 		return o.checkUnwatched(res)
 	}
-	if o.ObservedAt(res.Ref) != nil {
+	// An impostor may have chosen the name, and the next attempt would trust a rediscovered object.
+	if o.ObservedAt(res.Ref) != nil || res.Impostor != nil {
 		return nil
 	}
 	objects := o.client.Informer(res.Ref)

@@ -25,7 +25,7 @@ func (p *planner) checkNamespaces() (warnings []pipeline.Result, _ error) {
 		existing := res.Ref
 		if res.OtherNamespace == "" {
 			existing = res.Impostor.Ref
-			mismatch = fmt.Sprintf("resource %q: the pipeline desires namespace %q only because the existing %s has this resource name", res.Name, existing.Namespace, existing)
+			mismatch = fmt.Sprintf("resource %q: the pipeline desires %s only because the existing %s has this resource name", res.Name, res.Ref, existing)
 		}
 		if p.Job.XR.IsDeleting() {
 			warnings = append(warnings, pipeline.Warningf(identity.ReasonRenameIgnored, "%s, so the teardown skips its update", mismatch))

@@ -46,6 +46,9 @@ func EncodedMarker(namespace string) string {
 //   - admin: the Secret "admin", in the platform's namespace, if the XR is cluster-scoped
 //   - named: those Secrets are called <XR or claim>-<resource name>, instead of having generated names
 //   - echo: they repeat the observed name and namespace, as in function-patch-and-transform
+//   - pinned: with echo, a patch then sets their namespace again
+//   - chosen: the resource "chosen" in the tenant's namespace, with this name. It is a Secret, unless
+//     chosenKind is ConfigMap.
 //   - keep: the Secret with this resource name is desired while it is observed, as in function-sequencer
 //   - child: the App <XR or claim>-child in the tenant's namespace. Its connection details are passed on to
 //     the Secret <XR or claim>-copy, and to the claim.
@@ -96,12 +99,19 @@ func (p Platform) compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRespon
 		if observed, ok := respond.ObservedComposed(req, name); ok && spec["echo"] == true {
 			stored := unstructured.Unstructured{Object: observed}
 			metadata = object{"namespace": stored.GetNamespace(), "name": stored.GetName()}
+			if spec["pinned"] == true {
+				metadata["namespace"] = namespace
+			}
 		}
 		_, exists := respond.ObservedComposed(req, name)
 		isKept := exists && spec["keep"] == name
 		if spec[name] == true || isKept {
 			desire(name, SecretKind, metadata, "data", object{"password": EncodedMarker(namespace)})
 		}
+	}
+	if name, ok := spec["chosen"].(string); ok {
+		kind, _ := spec["chosenKind"].(string)
+		desire("chosen", corev1.SchemeGroupVersion.WithKind(cmp.Or(kind, SecretKind.Kind)), object{"namespace": tenant, "name": name}, "data", object{})
 	}
 	if spec["child"] == true {
 		child := framework.ComposedBy(p.composition("app"))
@@ -174,6 +184,27 @@ func (t *Tenant) Edit(obj *unstructured.Unstructured, patch string) error {
 		return err
 	}
 	return t.Editor.Patch(t.T.Context(), obj, client.RawPatch(types.MergePatchType, body))
+}
+
+// Plant leaves an object with a name of the tenant's choice among the resources of the claim's XR, and
+// returns it. The claim must have been created with that name and kind as "chosen" and "chosenKind".
+// The object is terminating, so the operator neither repairs nor forgets it.
+func (t *Tenant) Plant(claim *unstructured.Unstructured, kind, name string) *unstructured.Unstructured {
+	t.T.Helper()
+	planted := t.Object(corev1.SchemeGroupVersion.WithKind(kind), name)
+	t.WaitUID(planted)
+	t.WaitReady(claim)
+	t.Must(t.Edit(planted, "metadata: {finalizers: [example.org/tenant]}"))
+	t.T.Cleanup(func() {
+		release := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))
+		t.Must(client.IgnoreNotFound(t.Client.Patch(framework.CleanupContext(t.T), planted, release)))
+	})
+	t.Must(t.Editor.Delete(t.T.Context(), planted))
+	t.Settle(t.platform.Namespace)
+	t.Must(t.Edit(claim, "spec: {chosen: null}"))
+	t.WaitField(t.XROf(claim), nil, "spec", "chosen")
+	t.Settle(t.platform.Namespace)
+	return planted
 }
 
 // WaitOwnPassword waits until the Secrets have the Marker of the tenant's namespace.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -25,11 +26,13 @@ import (
 )
 
 // TestTenantReachesNoOtherNamespace lets a tenant make random edits to the claims, XRs, nested XRs and
-// Secrets in its namespace, using the names and UIDs of objects elsewhere. It checks that:
+// composed resources in its namespace, using the names and UIDs of objects elsewhere. Some Compositions
+// repeat observed names and namespaces, and let the tenant name an object in its own namespace. It
+// checks that:
 //
 //   - No password of the platform or of another tenant ever appears in the tenant's namespace. The
 //     Compositions pass on only the tenant's own.
-//   - No object of another tenant changes, nor does the platform's Secret.
+//   - No object of another tenant or of the platform is changed or deleted.
 //
 // Each seed uses every forgery. SEEDS sets their number.
 func TestTenantReachesNoOtherNamespace(t *testing.T) {
@@ -47,7 +50,7 @@ func TestTenantReachesNoOtherNamespace(t *testing.T) {
 				for i, forgery := range a.random.Perm(len(forgeries)) {
 					// Many forgeries stop an XR, which would hide the effect of all later ones.
 					if i%forgeriesPerRound == 0 {
-						a.startRound(fmt.Sprint("round", i/forgeriesPerRound))
+						a.startRound(roundName(i))
 					}
 					a.forge(forgeries[forgery])
 					a.toggle()
@@ -62,6 +65,13 @@ func TestTenantReachesNoOtherNamespace(t *testing.T) {
 }
 
 const forgeriesPerRound = 3
+
+func roundName(forgery int) string { return fmt.Sprint("round", forgery/forgeriesPerRound) }
+
+// chosenKinds are the kinds of the objects to which the tenant gives the name of a platform's Secret.
+var chosenKinds = []string{"Secret", "ConfigMap"}
+
+func chosenName(round, kind string) string { return round + "-chosen-" + strings.ToLower(kind) }
 
 // A forgery is a merge patch in YAML. $-words stand for the fields of a random object outside the
 // tenant's namespace, and $resource for a resource name.
@@ -92,7 +102,7 @@ var forgeries = []forgery{
 	{patch: "metadata: {ownerReferences: null, generateName: $name}"},
 }
 
-var tenantKinds = []schema.GroupVersionKind{framework.TeamKind, framework.AppKind, tenanttest.SecretKind}
+var tenantKinds = []schema.GroupVersionKind{framework.TeamKind, framework.AppKind, tenanttest.SecretKind, corev1.SchemeGroupVersion.WithKind("ConfigMap")}
 
 // An attacker is the tenant that makes the edits.
 type attacker struct {
@@ -110,6 +120,11 @@ type attacker struct {
 
 func newAttacker(t *testing.T, seed uint64) *attacker {
 	platform := tenanttest.NewPlatform(t)
+	for i := 0; i < len(forgeries); i += forgeriesPerRound {
+		for _, kind := range chosenKinds {
+			platform.Create(platform.PlainSecret(chosenName(roundName(i), kind), map[string]string{"password": tenanttest.Marker(platform.Namespace)}))
+		}
+	}
 	neighbor := platform.AddTenant()
 	const all = "app: true, admin: true, child: true"
 	roots := []*unstructured.Unstructured{neighbor.AddClaim("db", all), neighbor.AddClaim("deep", all+", nested: true"), neighbor.AddApp("app", all)}
@@ -151,6 +166,12 @@ func (a *attacker) startRound(name string) {
 	}
 	a.WaitReady(a.AddClaim(name+"-both", "app: true, admin: true, echo: true"))
 	a.WaitOwnPassword(name+"-db", name+"-echo", name+"-deep-copy", name+"-app-copy")
+	for _, kind := range chosenKinds {
+		chosen := chosenName(name, kind)
+		claim := a.AddClaim(chosen+"-claim", fmt.Sprintf("app: true, echo: true, pinned: true, chosen: %s, chosenKind: %s", chosen, kind))
+		a.edit(a.Plant(claim, kind, chosen), fmt.Sprintf("metadata: {annotations: {%s: admin}}", v1.AnnotationCompositionResourceName))
+		a.switchable = append(a.switchable, claim)
+	}
 	a.Settle(a.platform.Namespace)
 }
 

@@ -118,3 +118,45 @@ func TestRepeatedNamespaceDoesNotRedirectANewResource(t *testing.T) {
 		})
 	}
 }
+
+func TestRepeatedNameDoesNotChooseAnObjectInAnotherNamespace(t *testing.T) {
+	for name, tc := range map[string]struct {
+		kind, annotation string
+		wasDetached      bool
+	}{
+		"SameKind":       {kind: "Secret", annotation: v1.AnnotationCompositionResourceName + ": admin"},
+		"AnotherKind":    {kind: "ConfigMap", annotation: v1.AnnotationCompositionResourceName + ": admin"},
+		"SharedName":     {kind: "ConfigMap", annotation: v1.AnnotationSharedResourceNames + `: '["admin"]'`},
+		"DetachedTarget": {kind: "ConfigMap", annotation: v1.AnnotationCompositionResourceName + ": admin", wasDetached: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			framework.Scenario(t, func(t *testing.T) {
+				platform := tenanttest.NewPlatform(t)
+				target := platform.Object(tenanttest.SecretKind, "unrelated")
+				platform.Create(platform.PlainSecret(target.GetName(), map[string]string{"password": "unrelated"}))
+				tenant := platform.AddTenant()
+				claim := tenant.AddClaim("db", "app: true, echo: true, pinned: true, chosen: unrelated, chosenKind: "+tc.kind)
+				impostor := tenant.Plant(claim, tc.kind, target.GetName())
+				xr := tenant.XROf(claim)
+				if tc.wasDetached {
+					tenant.Merge(target, "metadata: {annotations: {%s: old, %s: '%s'}}",
+						v1.AnnotationCompositionResourceName, v1.AnnotationDetached, tenant.WaitUID(xr))
+				}
+				tenant.Must(tenant.Edit(impostor, "metadata: {annotations: {"+tc.annotation+"}}"))
+				tenant.Settle(platform.Namespace)
+				tenant.Must(tenant.Edit(claim, "spec: {admin: true}"))
+				tenant.WaitField(xr, true, "spec", "admin")
+				tenant.Settle(platform.Namespace)
+				platform.WaitSecretData(map[string]string{"password": "unrelated"}, target.GetName())
+				tenant.ExpectField(target, nil, "metadata", "ownerReferences")
+				tenant.WaitSyncError(xr, impostor.GetName(), "resource names")
+
+				tenant.Must(tenant.Edit(impostor, "metadata: {finalizers: null}"))
+				tenant.WaitCondition(xr, "Synced", "True", "ReconcileSuccess")
+				tenant.Delete(claim)
+				tenant.WaitDeleted(claim, xr)
+				platform.WaitSecretData(map[string]string{"password": "unrelated"}, target.GetName())
+			})
+		})
+	}
+}
