@@ -90,7 +90,7 @@ func isTransient(err error) bool {
 		return call.Throttled || call.Code == codes.Unavailable
 	}
 	return errors.Is(err, apierror.ErrBehind) ||
-		errors.As(err, new(*url.Error)) || apierror.IsOutcomeUnknown(err) || apierrors.IsConflict(err) || apierrors.IsTooManyRequests(err)
+		errors.As(err, new(*url.Error)) || apierror.IsServerFailure(err) || apierrors.IsConflict(err) || apierrors.IsTooManyRequests(err)
 }
 
 func without(deletions, others []rollout.Deletion) []rollout.Deletion {

@@ -56,7 +56,7 @@ func isInconclusive(err error) bool {
 	_, isLimit := errors.AsType[limitError](err)
 	_, isTransport := errors.AsType[*url.Error](err) // This includes the user's missing permissions.
 	_, lacksSchema := errors.AsType[localapi.SchemaError](err)
-	return isLimit || lacksSchema || isTransport || function.IsInstalling(err) || apierrors.IsTooManyRequests(err) || apierror.IsOutcomeUnknown(err)
+	return isLimit || lacksSchema || isTransport || function.IsInstalling(err) || apierrors.IsTooManyRequests(err) || apierror.IsServerFailure(err)
 }
 
 // awaitsInstall reports whether the error is due to a function that is starting, or to a

@@ -34,7 +34,7 @@ func IsObjectNotFound(err error) bool {
 // show that: a Usage denies a deletion with 409, like a failed precondition.
 func IsWebhookDenial(err error) bool {
 	var statusErr status
-	return errors.As(err, &statusErr) && denial.MatchString(statusErr.Status().Message)
+	return errors.As(err, &statusErr) && anyDenial.MatchString(statusErr.Status().Message)
 }
 
 type stable struct{ err error }
@@ -92,6 +92,8 @@ var (
 	list = regexp.MustCompile(`\[[^\[\]]*, [^\[\]]*\]`)
 	// denial matches the API server's prefix for an admission webhook's message.
 	denial = regexp.MustCompile(`^(admission webhook "[^"]*" denied the request:) `)
+	// anyDenial also matches a denial without a message.
+	anyDenial = regexp.MustCompile(`^admission webhook "[^"]*" denied the request`)
 )
 
 func stripAddresses(text string) string {
