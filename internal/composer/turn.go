@@ -52,9 +52,10 @@ func checkTurn(ctx context.Context, r *Request) error {
 			allocates = !execute.PinIfApplied(ctx, r.Client, v, res)
 		}
 	}
+	// Cluster-scoped XRs always share a turn, because any of them may allocate in any namespace.
 	turn := ""
-	if namespaces.Len() == 1 {
-		turn, _ = namespaces.PopAny()
+	if own := v.Job.XR.GetNamespace(); namespaces.Equal(sets.New(own)) {
+		turn = own
 	}
 	if allocates && !r.Turns.Request(turn) {
 		return model.ErrYielded
