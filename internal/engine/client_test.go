@@ -5,6 +5,7 @@ package engine_test
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
@@ -62,5 +64,35 @@ func TestWritesOfBulkWorkCauseBulkWork(t *testing.T) {
 		expect("delete", children.Delete(ctx, "child", metav1.DeleteOptions{}), true)
 		_, err = children.Create(t.Context(), child, metav1.CreateOptions{})
 		expect("create outside a reconcile", err, false)
+	})
+}
+
+func TestRetryAfterAnErrorIsBulkWork(t *testing.T) {
+	simulate(t, func(t *testing.T, admin *rest.Config) {
+		fx := enginetest.New(t, admin)
+		ns := fx.Namespace()
+		isBulk := make(chan bool)
+		options := enginetest.Options(configMaps, nil)
+		options.Reconciler = func(c *engine.Controller) reconcile.Reconciler {
+			return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+				select {
+				case isBulk <- c.Begin(req.NamespacedName).IsBulk():
+				case <-ctx.Done():
+				}
+				return reconcile.Result{}, errors.New("the function failed")
+			})
+		}
+		_, err := fx.Engine.Start(engine.CompositeID("xrs"), options)
+		must(t, err)
+		fx.WaitForState(configMaps, watch.Active)
+		<-time.After(time.Second) // lets the initial list end
+
+		fx.Create(configMaps, ns, "failing", nil)
+		if <-isBulk {
+			t.Fatal("the reconcile of a new XR is bulk work")
+		}
+		if !<-isBulk {
+			t.Error("its retry is urgent")
+		}
 	})
 }
