@@ -12,8 +12,10 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
@@ -218,6 +220,67 @@ func TestTurnOutlastsAWriteOfUnknownOutcome(t *testing.T) {
 		p.WaitCondition(second, "Synced", "True", "ReconcileSuccess")
 		if placed := len(p.list("replica")); placed != 1 {
 			t.Errorf("got %d replicas, want 1", placed)
+		}
+	})
+}
+
+// A write of the previous operator may still be on its way to etcd.
+func TestFirstAllocationAfterARestartWaits(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		p := newPlatform(t, framework.AppKind, nil)
+		p.WaitReady(p.addCluster("a", 1), p.deploy("empty", 0))
+		var stopped time.Time
+		p.Cluster.Operator.RestartAfter(func() {
+			stopped = time.Now()
+			p.deploy("app", 1)
+		})
+		p.WaitUID(p.Object(partKind, "app-0"))
+		if waited := time.Since(stopped); waited < 5*time.Second {
+			t.Errorf("the new operator allocated %s after the old one had stopped, want at least 5s", waited)
+		}
+	})
+}
+
+func TestClusterScopedXRsShareATurnAcrossNamespaces(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		p := &platform{Env: framework.Parallel(t)}
+		east, west := p.Namespace, p.Namespace+"-west"
+		p.Create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: west}})
+		// Each namespace has one place. An XR takes it in each namespace of spec.pools, if it is free.
+		composition := p.Compose(framework.ClusterAppKind, "pools", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			<-time.After(200 * time.Millisecond) // makes the runs overlap
+			rsp := respond.To(req)
+			for _, pool := range strings.Fields(text(respond.Observed(req), "spec", "pools")) {
+				respond.Require(rsp, pool, respond.Selector{APIVersion: "v1", Kind: "ConfigMap", Namespace: pool, Labels: p.labels("place")})
+				taken, isServed := respond.Required(req, pool)
+				_, isPlaced := respond.ObservedComposed(req, pool)
+				if isPlaced || isServed && len(taken) == 0 {
+					place := p.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), nameOf(req))
+					place.SetNamespace(pool)
+					place.SetLabels(p.labels("place"))
+					respond.Desire(rsp, pool, place.Object, fnv1.Ready_READY_TRUE)
+				}
+			}
+			return rsp, nil
+		})
+		function := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: p.FunctionName("pools")}}
+		p.MergePatch(function, `{"metadata":{"annotations":{%q:%q}}}`, pkgv1.AnnotationFunctionCache, pkgv1.FunctionCacheOff)
+		one := p.CreateXR(framework.ClusterAppKind, east+"-one", framework.ComposedBy(composition))
+		both := p.CreateXR(framework.ClusterAppKind, east+"-both", framework.ComposedBy(composition))
+		p.WaitReady(one, both)
+		p.Cluster.Operator.RestartAfter(func() { // The first turns of a new operator start together.
+			p.MergePatch(one, `{"spec":{"pools":%q}}`, east)
+			p.MergePatch(both, `{"spec":{"pools":%q}}`, east+" "+west)
+		})
+		place := p.ConfigMap(both.GetName(), nil, nil)
+		place.SetNamespace(west)
+		p.WaitUID(place)
+		p.Settle()
+
+		places := &corev1.ConfigMapList{}
+		p.Must(p.Client.List(t.Context(), places, client.InNamespace(east), client.MatchingLabels(p.labels("place"))))
+		if len(places.Items) != 1 {
+			t.Errorf("%d XRs have taken the place in the first namespace, want 1", len(places.Items))
 		}
 	})
 }
