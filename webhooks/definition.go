@@ -19,7 +19,7 @@ import (
 
 // xrdValidator validates XRDs with checker and warns about schema changes, and about Compositions that
 // do not target the referenceable version or whose deletion policy would be ignored.
-func xrdValidator(checker *validation.XRDChecker, reader client.Reader, objects dynamic.Interface) validator[v1.CompositeResourceDefinition] {
+func xrdValidator(checker *validation.XRDChecker, reader client.Reader, objects dynamic.Interface, stored schemachange.Source) validator[v1.CompositeResourceDefinition] {
 	return func(ctx context.Context, xrd *v1.CompositeResourceDefinition) (validationResult, error) {
 		violations, warnings, err := checker.Check(ctx, xrd)
 		if err != nil {
@@ -39,7 +39,7 @@ func xrdValidator(checker *validation.XRDChecker, reader client.Reader, objects 
 			}
 		}
 		if len(violations) == 0 {
-			warnings = append(schemaWarnings(ctx, objects, xrd), warnings...)
+			warnings = append(schemaWarnings(ctx, objects, stored, xrd), warnings...)
 		}
 		return validationResult{violations: violations, warnings: warnings}, nil
 	}
@@ -47,13 +47,13 @@ func xrdValidator(checker *validation.XRDChecker, reader client.Reader, objects 
 
 // schemaWarnings describes the effects of the XRD on stored objects. A change that the operator will
 // refuse is admitted, because only a stored XRD holds the deletions of a Composition that expects it.
-func schemaWarnings(ctx context.Context, objects dynamic.Interface, xrd *v1.CompositeResourceDefinition) (warnings []string) {
+func schemaWarnings(ctx context.Context, objects dynamic.Interface, stored schemachange.Source, xrd *v1.CompositeResourceDefinition) (warnings []string) {
 	ctx, cancel := context.WithTimeout(ctx, handlerTimeout/2)
 	defer cancel()
 	var erased schemachange.Erasures
 	changes, err := schemachange.Load(ctx, objects, xrd)
 	if err == nil {
-		erased, warnings, err = schemachange.Review(ctx, schemachange.Stored(objects), changes)
+		erased, warnings, err = schemachange.Review(ctx, stored, changes)
 	}
 	if refusal := erased.Refusal(); refusal != "" {
 		warnings = slices.Insert(warnings, 0, refusal)

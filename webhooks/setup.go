@@ -30,6 +30,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
+	"github.com/crosswatch-io/crosswatch/internal/protection/schemachange"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
@@ -82,6 +83,7 @@ type Config struct {
 	Discovery *discovery.DiscoveryClient
 	Metadata  metadata.Interface
 	Dynamic   dynamic.Interface
+	Lister    schemachange.Lister
 	Engine    Engine
 	// XRs returns the store.Summaries of an XRD's XRs. A standby replica has none.
 	XRs func(xrd string) []*unstructured.Unstructured
@@ -105,7 +107,7 @@ func (c *Config) validate() error {
 	lacksValidationCache := c.Shard == shard.Default && c.Caches[ValidationName] == nil
 	for name, isSet := range map[string]bool{
 		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil,
-		"dynamic clients":      c.Metadata != nil && c.Dynamic != nil,
+		"dynamic clients":      c.Metadata != nil && c.Dynamic != nil && c.Lister != nil,
 		"configuration caches": !lacksValidationCache && c.Caches[DeletionName] != nil,
 		"an engine":            c.Engine != nil && c.XRs != nil && c.Consent != nil,
 		"a cache sync check":   c.IsSynced != nil,
@@ -182,7 +184,10 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 		handler admission.Handler
 	}
 	all := []validated{
-		{v1.GroupVersion.WithResource("compositeresourcedefinitions"), xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client, c.Dynamic)},
+		{
+			v1.GroupVersion.WithResource("compositeresourcedefinitions"),
+			xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client, c.Dynamic, schemachange.Stored(c.Lister)),
+		},
 		{v1.GroupVersion.WithResource("compositions"), compositionValidator(c.Client, c.Discovery)},
 		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client)},
 		{v1alpha1.GroupVersion.WithResource("rolloutpolicies"), rolloutValidator(c.Client)},

@@ -97,15 +97,20 @@ func (s *scope) formerComposite(ctx context.Context, current string) (name strin
 	if err != nil || s.claim.GetGeneration() == 1 {
 		return "", nil //nolint:nilerr // No XR can have an invalid label.
 	}
-	composites, err := s.composites().List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
-	if err != nil {
-		return "", fmt.Errorf("cannot list the XRs of the claim: %w", apierror.Stable(err))
-	}
 	// An XR that was last bound before the claim existed is an orphan of a deleted claim.
 	latest := s.claim.GetCreationTimestamp().Time
-	for i := range composites.Items {
-		composite := &composites.Items[i]
-		if at := boundAt(composite); composite.GetName() != current && isBound(s.claim, composite) && !isTerminating(composite) && !at.Before(latest) {
+	options := metav1.ListOptions{LabelSelector: selector.String()}
+	for composite, err := range s.config.Streamer.Objects(ctx, s.compositeResource(), metav1.NamespaceAll, options) {
+		if composite == nil {
+			return "", fmt.Errorf("cannot list the XRs of the claim: %w", apierror.Stable(err))
+		}
+		if composite.GetName() == current || !isBound(s.claim, composite) || isTerminating(composite) {
+			continue
+		}
+		if err != nil { // A placeholder does not show when it was bound.
+			return "", fmt.Errorf("cannot read an XR of the claim: %w", err)
+		}
+		if at := boundAt(composite); !at.Before(latest) {
 			name = composite.GetName()
 			latest = at
 		}

@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 
@@ -58,7 +59,11 @@ func (b *binding) compositeRef(name string) dependency.Reference {
 }
 
 func (s *scope) composites() dynamic.ResourceInterface {
-	return s.config.Dynamic.Resource(s.controller.Kind().GroupVersion().WithResource(s.xrd.Spec.Names.Plural))
+	return s.config.Dynamic.Resource(s.compositeResource())
+}
+
+func (s *scope) compositeResource() schema.GroupVersionResource {
+	return s.controller.Kind().GroupVersion().WithResource(s.xrd.Spec.Names.Plural)
 }
 
 // depend makes changes to the object enqueue the claim, and returns the informer of its kind.

@@ -39,8 +39,10 @@ type Config struct {
 	Client client.Reader
 	// Dynamic accesses claims, XRs and Secrets on the API server.
 	Dynamic dynamic.Interface
-	Events  event.Recorder
-	Clock   clock.PassiveClock
+	// Streamer lists XRs from the API server.
+	Streamer store.Streamer
+	Events   event.Recorder
+	Clock    clock.PassiveClock
 	// SyncInterval is the longest time between two reconciles of a claim.
 	SyncInterval time.Duration
 	// Definition is the name of the XRD.

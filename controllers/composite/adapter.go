@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -23,7 +22,6 @@ import (
 type controllerAdapter struct {
 	*engine.Controller
 
-	client     dynamic.Interface
 	selections *selectioncache.Cache
 }
 
@@ -31,7 +29,7 @@ var _ xrController = controllerAdapter{}
 
 func (c controllerAdapter) Begin(xr types.NamespacedName) reconcileHandle {
 	handle := c.Controller.Begin(xr)
-	turns := newTurnTaker(c.client, handle.Turn(), func() []dependency.Requirement { return c.Tracker().AllRequirements(xr) })
+	turns := newTurnTaker(handle.Turn(), func() []dependency.Requirement { return c.Tracker().AllRequirements(xr) })
 	return handleAdapter{handle, turns, c.selections, map[*store.Entry]selectioncache.Decoded{}}
 }
 

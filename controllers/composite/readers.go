@@ -41,7 +41,7 @@ func (r referenceReader) get(ctx context.Context, namespace, name string, decode
 	if found != nil {
 		cached = append(cached, found)
 	}
-	current, err := r.handle.turns.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Name: name}, cached)
+	current, err := r.handle.turns.read(ctx, r.Informer, dependency.Reference{Namespace: namespace, Name: name}, cached)
 	if len(current) == 0 {
 		return nil, r.wrapError(err)
 	}
@@ -51,7 +51,7 @@ func (r referenceReader) get(ctx context.Context, namespace, name string, decode
 func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
 	found, err := r.ReadAll(ctx, namespace, match)
 	if err == nil && r.consistent {
-		found, err = r.handle.turns.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Labels: match}, found)
+		found, err = r.handle.turns.read(ctx, r.Informer, dependency.Reference{Namespace: namespace, Labels: match}, found)
 	}
 	return found, r.wrapError(err)
 }

@@ -85,7 +85,7 @@ type reconcileHandle interface {
 
 // NewReconciler returns the reconciler of a controller's XRs.
 func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
-	return newReconciler(config, controllerAdapter{controller, config.Dynamic, config.Selections})
+	return newReconciler(config, controllerAdapter{controller, config.Selections})
 }
 
 func newReconciler(config Config, c xrController) *Reconciler {

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
@@ -29,7 +28,6 @@ import (
 //
 // It needs no lock, because only the reconcile's goroutine calls a cluster.Host and its readers.
 type turnTaker struct {
-	client dynamic.Interface
 	// held is the turn that the reconcile has, and wanted the one for which it yields. Either may be nil.
 	held, wanted *queue.Turn
 	selectors    []dependency.Reference
@@ -44,8 +42,8 @@ type turnTaker struct {
 
 var _ composer.Turns = &turnTaker{}
 
-func newTurnTaker(client dynamic.Interface, held *queue.Turn, required func() []dependency.Requirement) *turnTaker {
-	t := &turnTaker{client: client, held: held}
+func newTurnTaker(held *queue.Turn, required func() []dependency.Requirement) *turnTaker {
+	t := &turnTaker{held: held}
 	if held == nil {
 		return t
 	}
@@ -73,8 +71,15 @@ func (t *turnTaker) Request(namespace string) bool {
 	return false
 }
 
+// A consistentReader is a *store.Informer.
+type consistentReader interface {
+	Kind() store.Kind
+	ReadConsistent(ctx context.Context, namespace, name string, match map[string]string) ([]*unstructured.Unstructured, error)
+}
+
 // read returns the objects that the reference matches on the API server, given the cached ones.
-func (t *turnTaker) read(ctx context.Context, kind store.Kind, ref dependency.Reference, cached []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+func (t *turnTaker) read(ctx context.Context, informer consistentReader, ref dependency.Reference, cached []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+	kind := informer.Kind()
 	if ref.Name != "" && kind.Namespaced != (ref.Namespace != "") {
 		return nil, nil // No such object can exist.
 	}
@@ -82,7 +87,7 @@ func (t *turnTaker) read(ctx context.Context, kind store.Kind, ref dependency.Re
 	if objects, ok := t.results[ref.String()]; ok {
 		return objects, nil
 	}
-	objects, err := store.ReadConsistent(ctx, t.client.Resource(kind.Resource), ref.Namespace, ref.Name, ref.Labels)
+	objects, err := informer.ReadConsistent(ctx, ref.Namespace, ref.Name, ref.Labels)
 	if err != nil {
 		return nil, err
 	}

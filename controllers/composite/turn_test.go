@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -39,6 +38,15 @@ func TestOneTurnDoesNotStandInForAnother(t *testing.T) {
 	}
 }
 
+// storedApp is a consistentReader that returns the fixture's XR.
+type storedApp struct{ f *fixture }
+
+func (storedApp) Kind() store.Kind { return store.Kind{Resource: apps} }
+
+func (s storedApp) ReadConsistent(context.Context, string, string, map[string]string) ([]*unstructured.Unstructured, error) {
+	return []*unstructured.Unstructured{s.f.app().Unstructured}, nil
+}
+
 // A turn reads from the API server, and the watch may never deliver that state.
 func TestXRIsRecheckedIfItsTurnReadAheadOfTheCache(t *testing.T) {
 	for _, ahead := range []bool{false, true} {
@@ -48,8 +56,8 @@ func TestXRIsRecheckedIfItsTurnReadAheadOfTheCache(t *testing.T) {
 		if ahead {
 			f.annotate("touched", "true")
 		}
-		f.turns = newTurnTaker(f.Client, &queue.Turn{}, func() []dependency.Requirement { return nil })
-		if _, err := f.turns.read(t.Context(), store.Kind{Resource: apps}, dependency.Reference{}, cached); err != nil {
+		f.turns = newTurnTaker(&queue.Turn{}, func() []dependency.Requirement { return nil })
+		if _, err := f.turns.read(t.Context(), storedApp{f}, dependency.Reference{}, cached); err != nil {
 			t.Fatal(err)
 		}
 		delay := f.mustReconcile(t).RequeueAfter
@@ -146,7 +154,7 @@ func TestTurnReadsComposedResourcesOfASelectedKindFromTheAPIServer(t *testing.T)
 		defer close(finished)
 		_, err := fx.Engine.Start(engine.CompositeID("xrs"), enginetest.Options(enginetest.Secrets, func(_ context.Context, c *engine.Controller, xr types.NamespacedName) {
 			select {
-			case handles <- controllerAdapter{c, dynamic.NewForConfigOrDie(admin), &selectioncache.Cache{}}.Begin(xr):
+			case handles <- controllerAdapter{c, &selectioncache.Cache{}}.Begin(xr):
 				<-finished
 			case <-finished:
 			}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
-	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -18,6 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
@@ -47,12 +47,12 @@ type CollectorConfig struct {
 	GracePeriod time.Duration
 	// Client reads from the cache and writes to the API server.
 	Client client.Client
-	// Live and REST read from the API server. REST must request JSON.
-	Live    client.Reader
-	REST    rest.Interface
-	Events  event.Recorder
-	Metrics *Metrics
-	Engine  *engine.Engine
+	// Live and Streamer read from the API server.
+	Live     client.Reader
+	Streamer store.Streamer
+	Events   event.Recorder
+	Metrics  *Metrics
+	Engine   *engine.Engine
 	// Options configures the controller, except for its reconciler.
 	Options engine.ControllerOptions
 }

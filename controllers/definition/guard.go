@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/protection/schemachange"
@@ -85,7 +86,11 @@ func (r *reconciler) guard(ctx context.Context, kinds ...*kind) *refusal {
 func (r *reconciler) visitCached(_ context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error {
 	if c, _ := r.engine.Controller((&kind{Kind: k}).id()); c != nil && c.Kind().Version == version && c.Informer() != nil {
 		for _, entry := range c.XRs() {
-			visit(entry.Object())
+			obj := entry.Object()
+			if err := store.CheckReadable(obj); err != nil {
+				return err
+			}
+			visit(obj)
 		}
 	}
 	return nil

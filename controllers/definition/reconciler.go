@@ -11,8 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
@@ -23,6 +23,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/protection/schemachange"
@@ -46,11 +47,11 @@ type Config struct {
 	Client client.Client
 	// Live reads CRDs from the API server, because only their metadata is cached. Handoffs also use it.
 	Live client.Reader
-	// Metadata lists and deletes the XRs of a terminating XRD. It uses no REST mapping, which would
+	// Metadata counts and deletes the XRs of a terminating XRD. It uses no REST mapping, which would
 	// be stale after a CRD is recreated with a different scope.
 	Metadata metadata.Interface
-	// Dynamic lists the XRs and claims before a schema change.
-	Dynamic dynamic.Interface
+	// Streamer lists the XRs and claims before a schema change, and those of a terminating XRD.
+	Streamer store.Streamer
 	// Engine runs the XR controllers.
 	Engine Engine
 	// Controller returns the options for the controller of an XR or claim kind.
@@ -71,8 +72,8 @@ func (c Config) validate() error {
 		return errors.New("cannot reconcile XRDs without a client")
 	case c.Live == nil:
 		return errors.New("cannot reconcile XRDs without a live reader")
-	case c.Metadata == nil, c.Dynamic == nil:
-		return errors.New("cannot reconcile XRDs without a metadata client and a dynamic client")
+	case c.Metadata == nil, c.Streamer == store.Streamer{}:
+		return errors.New("cannot reconcile XRDs without a metadata client and a streamer")
 	case c.Engine == nil:
 		return errors.New("cannot reconcile XRDs without an engine")
 	case c.Controller == nil:
@@ -91,6 +92,7 @@ type reconciler struct {
 	client     client.Client
 	live       client.Reader
 	metadata   metadata.Interface
+	names      nameLister
 	engine     Engine
 	events     events.EventRecorder
 	api        rest.Interface // for discovery
@@ -198,3 +200,6 @@ func (r *reconciler) writeStatus(ctx context.Context, before, xrd *v1.CompositeR
 func setCondition(xrd *v1.CompositeResourceDefinition, c commonv1.Condition) {
 	xrd.Status.SetConditions(c.WithObservedGeneration(xrd.Generation))
 }
+
+// A nameLister is store.Streamer.Names.
+type nameLister func(context.Context, schema.GroupVersionResource, string, metav1.ListOptions) (*metav1.PartialObjectMetadataList, error)

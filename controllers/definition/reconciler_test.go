@@ -120,16 +120,20 @@ func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *f
 			Create: f.review,
 		}).
 		Build()
+	stored := metadatafake.NewSimpleMetadataClient(scheme, xrs...)
 	f.reconciler = &reconciler{
 		client:   f.client,
 		live:     f.client,
-		metadata: metadatafake.NewSimpleMetadataClient(scheme, xrs...),
-		engine:   f.engine,
-		stored:   func(context.Context, xcrd.Kind, string, func(*unstructured.Unstructured)) error { return nil },
-		api:      f.discovery.client(t),
-		denials:  newDenials(f.clock),
-		handoff:  &handoff{ShardConfig: ShardConfig{Name: shard.Default}, client: f.client, live: f.client, engine: f.engine, metrics: NewMetrics(nil)},
-		events:   &events.FakeRecorder{},
+		metadata: stored,
+		names: func(ctx context.Context, resource schema.GroupVersionResource, namespace string, o metav1.ListOptions) (*metav1.PartialObjectMetadataList, error) {
+			return stored.Resource(resource).Namespace(namespace).List(ctx, o)
+		},
+		engine:  f.engine,
+		stored:  func(context.Context, xcrd.Kind, string, func(*unstructured.Unstructured)) error { return nil },
+		api:     f.discovery.client(t),
+		denials: newDenials(f.clock),
+		handoff: &handoff{ShardConfig: ShardConfig{Name: shard.Default}, client: f.client, live: f.client, engine: f.engine, metrics: NewMetrics(nil)},
+		events:  &events.FakeRecorder{},
 		controller: func(k xcrd.Kind) engine.ControllerOptions {
 			return engine.ControllerOptions{Kind: k.GroupVersionKind()}
 		},

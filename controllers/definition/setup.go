@@ -53,7 +53,8 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 	}
 	r := &reconciler{
 		client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller, events: c.Events,
-		api: api.RESTClient(), denials: newDenials(c.Clock), stored: schemachange.Stored(c.Dynamic), isWebhookPending: c.IsWebhookPending,
+		api: api.RESTClient(), denials: newDenials(c.Clock), stored: schemachange.Stored(c.Streamer),
+		names: c.Streamer.Names, isWebhookPending: c.IsWebhookPending,
 		handoff: &handoff{
 			ShardConfig: c.Shard, client: c.Client, live: c.Live, engine: c.Engine, clock: clock.RealClock{},
 			metrics: cmp.Or(c.Metrics, NewMetrics(nil)),

@@ -130,8 +130,11 @@ func (r *reconciler) deleteObjects(ctx context.Context, k *kind, version string)
 	if version == "" {
 		return 0, nil
 	}
-	objects := r.metadata.Resource(k.Resource().GroupResource().WithVersion(version))
-	page := func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) { return objects.List(ctx, o) }
+	resource := k.Resource().GroupResource().WithVersion(version)
+	objects := r.metadata.Resource(resource)
+	page := func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
+		return r.names(ctx, resource, metav1.NamespaceAll, o)
+	}
 	var denied error
 	err = pager.New(page).EachListItem(ctx, metav1.ListOptions{}, func(item runtime.Object) error {
 		obj, err := meta.Accessor(item)

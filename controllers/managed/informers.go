@@ -22,8 +22,9 @@ import (
 // resources. The engine's shared watches are unsuitable, because they cache whole objects and a
 // WatchPolicy can hide some. These informers cache only names.
 type resourceInformers struct {
-	api metadata.Interface
-	log logr.Logger
+	api      metadata.Interface
+	streamer store.Streamer
+	log      logr.Logger
 	// events receives an object that is named after the MRD.
 	events chan event.GenericEvent
 
@@ -39,8 +40,8 @@ type resourceInformer struct {
 	cancel  context.CancelFunc
 }
 
-func newResourceInformers(api metadata.Interface, log logr.Logger) *resourceInformers {
-	return &resourceInformers{api: api, log: log, events: make(chan event.GenericEvent), byName: map[string]resourceInformer{}}
+func newResourceInformers(api metadata.Interface, streamer store.Streamer, log logr.Logger) *resourceInformers {
+	return &resourceInformers{api: api, streamer: streamer, log: log, events: make(chan event.GenericEvent), byName: map[string]resourceInformer{}}
 }
 
 // Start implements manager.Runnable. It stops all informers when the context ends.
@@ -76,10 +77,11 @@ func (s *resourceInformers) ensure(resource schema.GroupVersionResource) {
 	if ok {
 		previous.cancel()
 	}
-	api := s.api.Resource(resource)
 	informer := store.Informers(s.log.WithValues("resource", name))(&cache.ListWatch{
-		ListWithContextFunc:  func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) { return api.List(ctx, o) },
-		WatchFuncWithContext: api.Watch,
+		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
+			return s.streamer.Names(ctx, resource, metav1.NamespaceAll, o)
+		},
+		WatchFuncWithContext: s.api.Resource(resource).Watch,
 	}, &metav1.PartialObjectMetadata{}, 0, nil)
 	ctx, cancel := context.WithCancel(context.Background())
 	notify := func(any) {

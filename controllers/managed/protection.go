@@ -30,6 +30,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/managedkind"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
@@ -49,8 +50,9 @@ const unsyncedRetryDelay = 10 * time.Second
 
 // SetupProtection adds a controller that maintains a ClusterUsage of the Provider for each CRD that
 // has managed resources.
-func SetupProtection(mgr ctrl.Manager, api metadata.Interface) error {
-	r := &protectionReconciler{client: mgr.GetClient(), live: mgr.GetAPIReader(), metadata: api, informers: newResourceInformers(api, mgr.GetLogger())}
+func SetupProtection(mgr ctrl.Manager, api metadata.Interface, streamer store.Streamer) error {
+	informers := newResourceInformers(api, streamer, mgr.GetLogger())
+	r := &protectionReconciler{client: mgr.GetClient(), live: mgr.GetAPIReader(), metadata: api, informers: informers}
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("managed-protection").
 		For(&extv1alpha1.ManagedResourceDefinition{}).

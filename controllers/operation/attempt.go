@@ -70,7 +70,7 @@ func (a *attempt) run(ctx context.Context) error {
 
 	a.failureReason = ReasonFunctionInvocation
 	a.read = readObjects{}
-	out, err := pipeline.Run(ctx, a, a.op.Spec.Steps(), nil, liveFetcher{a.Live, a.Client.RESTMapper(), a.read})
+	out, err := pipeline.Run(ctx, a, a.op.Spec.Steps(), nil, liveFetcher{a.Live, a.Streamer, a.Client.RESTMapper(), a.read})
 	a.recordResults(out.Results)
 	if err != nil {
 		return err

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
@@ -23,9 +24,10 @@ import (
 // liveFetcher reads required resources from the API server. An Operation runs once, so it needs no
 // watch, and no later reconcile would correct a stale read.
 type liveFetcher struct {
-	client dynamic.Interface
-	mapper meta.RESTMapper
-	read   readObjects
+	client   dynamic.Interface
+	streamer store.Streamer
+	mapper   meta.RESTMapper
+	read     readObjects
 }
 
 // readObjects holds the UID that each object had when an attempt first read it.
@@ -67,19 +69,19 @@ type liveReader struct {
 	namespaced bool
 }
 
-// in returns the client for a namespace, which is ignored for a cluster-scoped kind.
-func (r liveReader) in(namespace string) dynamic.ResourceInterface {
+// scope returns the namespace, which is ignored for a cluster-scoped kind.
+func (r liveReader) scope(namespace string) string {
 	if !r.namespaced {
-		namespace = ""
+		return ""
 	}
-	return r.client.Resource(r.resource).Namespace(namespace)
+	return namespace
 }
 
 func (r liveReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
 	if r.namespaced && namespace == "" {
 		return nil, nil
 	}
-	obj, err := r.in(namespace).Get(ctx, name, metav1.GetOptions{})
+	obj, err := r.client.Resource(r.resource).Namespace(r.scope(namespace)).Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return nil, readError(client.IgnoreNotFound(err))
 	}
@@ -92,14 +94,14 @@ func (r liveReader) List(ctx context.Context, namespace string, match map[string
 	if err != nil {
 		return nil, err
 	}
-	list, err := r.in(namespace).List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
-	if err != nil {
-		return nil, readError(err)
-	}
-	objects := make([]*unstructured.Unstructured, len(list.Items))
-	for i := range list.Items {
-		objects[i] = &list.Items[i]
-		r.read.add(objects[i])
+	var objects []*unstructured.Unstructured
+	for obj, err := range r.streamer.Objects(ctx, r.resource, r.scope(namespace), metav1.ListOptions{LabelSelector: selector.String()}) {
+		if err != nil {
+			return nil, readError(err)
+		}
+		obj.SetManagedFields(nil) // Functions do not receive them.
+		r.read.add(obj)
+		objects = append(objects, obj)
 	}
 	return objects, nil
 }

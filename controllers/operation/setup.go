@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
@@ -38,10 +39,12 @@ import (
 // required.
 type Config struct {
 	// Client reads from the cache, and Live from the API server.
-	Client  client.Client
-	Live    dynamic.Interface
-	Applier *apply.Applier
-	Events  event.Recorder
+	Client client.Client
+	Live   dynamic.Interface
+	// Streamer lists required resources.
+	Streamer store.Streamer
+	Applier  *apply.Applier
+	Events   event.Recorder
 
 	// Caller must not cache or retry calls.
 	Caller    pipeline.Caller

@@ -6,8 +6,10 @@ package preview
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
@@ -101,10 +103,13 @@ func renderCRDs(ctx context.Context, xrd *v1.CompositeResourceDefinition) (crds 
 
 // reviewSchemas checks the new schemas against all stored objects of the XRD's kinds.
 func (r *proposer) reviewSchemas(ctx context.Context, p *proposal, changes []schemachange.Change) error {
-	erased, warnings, err := schemachange.Review(ctx, schemachange.Stored(r.config.Dynamic), changes)
+	erased, warnings, err := schemachange.Review(ctx, schemachange.Stored(r.config.Streamer), changes)
+	_, unreadable := errors.AsType[*store.UnreadableError](err)
 	switch {
 	case erased.Refusal() != "" && !r.predictsCrossplane():
 		return invalidf("%s", erased.Refusal())
+	case unreadable && !slices.ContainsFunc(changes, schemachange.Change.NeedsCheck):
+		p.limitf("%v", err) // The operator applies such a change without a check.
 	case err != nil:
 		return err
 	case erased.Loss() != "":
@@ -209,7 +214,7 @@ func (r *proposer) redefine(ctx context.Context, p *proposal, c schemachange.Cha
 // with each write, so that concerns only those that were last written under an earlier schema.
 func (r *proposer) checkDefaults(ctx context.Context, p *proposal, kind xcrd.Kind) error {
 	var unsure int
-	err := schemachange.Stored(r.config.Dynamic)(ctx, kind, kind.GroupVersionKind().Version, func(obj *unstructured.Unstructured) {
+	err := schemachange.Stored(r.config.Streamer)(ctx, kind, kind.GroupVersionKind().Version, func(obj *unstructured.Unstructured) {
 		if lastWrite(obj).After(lastWrite(p.before)) {
 			return
 		}
@@ -221,6 +226,10 @@ func (r *proposer) checkDefaults(ctx context.Context, p *proposal, kind xcrd.Kin
 	})
 	if unsure > 0 {
 		p.limitf("cannot tell whether %d of its XRs have stored a former default, or would follow the new one: set the field in those XRs first", unsure)
+	}
+	if _, unreadable := errors.AsType[*store.UnreadableError](err); unreadable {
+		p.limitf("cannot tell whether its XRs have stored a former default: %v", err)
+		return nil
 	}
 	return err
 }

@@ -146,20 +146,38 @@ func (r *proposer) checkFunctionPods(ctx context.Context, p *proposal) {
 		return
 	}
 	namespace := p.manifest.GetNamespace()
-	if _, ok := r.deployments[namespace]; !ok {
-		list, err := r.config.Dynamic.Resource(appsv1.SchemeGroupVersion.WithResource("deployments")).Namespace(namespace).List(ctx, metav1.ListOptions{})
+	if _, ok := r.functionPods[namespace]; !ok {
+		pods, err := r.listFunctionPods(ctx, namespace)
 		if err != nil {
 			p.limitf("cannot check whether a function's pod reads it: %v", err)
 			return
 		}
-		r.deployments[namespace] = list.Items
+		r.functionPods[namespace] = pods
 	}
-	for _, d := range r.deployments[namespace] {
-		name, _, _ := unstructured.NestedString(d.Object, "spec", "template", "metadata", "labels", pkgv1.LabelFunction)
-		if name != "" && podInputs(d.Object["spec"]).Has(p.manifest.GetKind()+"/"+p.manifest.GetName()) {
-			p.limitf("the pod of Function %q reads it, and the preview calls the running pod", name)
+	for _, pod := range r.functionPods[namespace] {
+		if pod.inputs.Has(p.manifest.GetKind() + "/" + p.manifest.GetName()) {
+			p.limitf("the pod of Function %q reads it, and the preview calls the running pod", pod.function)
 		}
 	}
+}
+
+// A functionPod has the result of podInputs for the Deployment of a function.
+type functionPod struct {
+	function string
+	inputs   sets.Set[string]
+}
+
+func (r *proposer) listFunctionPods(ctx context.Context, namespace string) ([]functionPod, error) {
+	var pods []functionPod
+	for d, err := range r.config.Streamer.Objects(ctx, appsv1.SchemeGroupVersion.WithResource("deployments"), namespace, metav1.ListOptions{}) {
+		if err != nil {
+			return nil, err
+		}
+		if name, _, _ := unstructured.NestedString(d.Object, "spec", "template", "metadata", "labels", pkgv1.LabelFunction); name != "" {
+			pods = append(pods, functionPod{function: name, inputs: podInputs(d.Object["spec"])})
+		}
+	}
+	return pods, nil
 }
 
 // podInputs returns the ConfigMaps and Secrets in the volumes and environment of a Deployment's spec, as "Kind/name".

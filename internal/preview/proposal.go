@@ -105,16 +105,16 @@ type proposer struct {
 	discovered map[schema.GroupVersionKind]store.Kind
 	// served records which versions the proposed XRDs and CRDs start or stop serving.
 	served map[schema.GroupVersionKind]bool
-	// deployments caches the Deployments of each namespace.
-	deployments map[string][]unstructured.Unstructured
-	prefetched  map[queryv1alpha1.ObjectReference]*unstructured.Unstructured
+	// functionPods caches the result of listFunctionPods for each namespace.
+	functionPods map[string][]functionPod
+	prefetched   map[queryv1alpha1.ObjectReference]*unstructured.Unstructured
 }
 
 // propose returns the proposals in request order, followed by the changes that they imply.
 func (s *session) propose(ctx context.Context) []*proposal {
 	r := &proposer{
 		session: s, discovered: map[schema.GroupVersionKind]store.Kind{}, served: map[schema.GroupVersionKind]bool{},
-		deployments: map[string][]unstructured.Unstructured{}, prefetched: map[queryv1alpha1.ObjectReference]*unstructured.Unstructured{},
+		functionPods: map[string][]functionPod{}, prefetched: map[queryv1alpha1.ObjectReference]*unstructured.Unstructured{},
 	}
 	proposals := proposalsOf(s.request)
 	var definitions, others []*proposal
@@ -322,7 +322,7 @@ func (r *proposer) checkOtherNamespaces(ctx context.Context, p *proposal) error 
 	if !p.kind.Listable {
 		return nil
 	}
-	list, err := r.config.Dynamic.Resource(p.kind.Resource).List(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + p.manifest.GetName()})
+	list, err := r.config.Streamer.Names(ctx, p.kind.Resource, metav1.NamespaceAll, metav1.ListOptions{FieldSelector: "metadata.name=" + p.manifest.GetName()})
 	if err != nil {
 		return fmt.Errorf("cannot look for the object in other namespaces: %w", err)
 	}
@@ -335,19 +335,20 @@ func (r *proposer) checkOtherNamespaces(ctx context.Context, p *proposal) error 
 // prefetch lists each kind of XR or claim for which the proposals would read most objects one by one.
 func (r *proposer) prefetch(ctx context.Context, proposals []*proposal) {
 	counts := map[store.Kind]int{}
+	proposed := sets.New[queryv1alpha1.ObjectReference]()
 	for _, p := range proposals {
 		counts[p.kind]++
+		proposed.Insert(identify(p.manifest))
 	}
 	for kind, count := range counts {
 		if k := r.kinds[kind.GVK.GroupKind()]; k == nil || !kind.Listable || 2*count < k.informer.Len() {
 			continue
 		}
-		list, err := r.config.Dynamic.Resource(kind.Resource).List(ctx, metav1.ListOptions{})
-		if err != nil {
-			continue // The single reads report it.
-		}
-		for i := range list.Items {
-			r.prefetched[identify(&list.Items[i])] = &list.Items[i]
+		for obj, err := range r.config.Streamer.Objects(ctx, kind.Resource, metav1.NamespaceAll, metav1.ListOptions{}) {
+			// After an error, the proposals read the missing objects one by one.
+			if err == nil && proposed.Has(identify(obj)) {
+				r.prefetched[identify(obj)] = obj
+			}
 		}
 	}
 }

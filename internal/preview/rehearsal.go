@@ -146,12 +146,11 @@ func (w *walk) redactWithheld(ctx context.Context, ref dependency.Reference) err
 		if ref.Name != "" {
 			options = metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", ref.Name).String()}
 		}
-		list, err := w.config.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("secrets")).Namespace(ref.Namespace).List(ctx, options)
-		if err != nil {
-			return nil, fmt.Errorf("cannot list the Secrets to redact: %w", err)
-		}
 		var values []redact.Value
-		for _, secret := range list.Items {
+		for secret, err := range w.config.Streamer.Objects(ctx, corev1.SchemeGroupVersion.WithResource("secrets"), ref.Namespace, options) {
+			if err != nil {
+				return nil, fmt.Errorf("cannot list the Secrets to redact: %w", err)
+			}
 			values = append(values, redact.Values(secret.Object)...)
 		}
 		return values, nil

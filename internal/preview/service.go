@@ -37,6 +37,7 @@ type Config struct {
 	// Client reads XRDs, Compositions and revisions from a cache.
 	Client    client.Reader
 	Dynamic   dynamic.Interface
+	Streamer  store.Streamer
 	Discovery store.Discovery
 
 	Composite CompositeConfig

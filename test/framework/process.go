@@ -11,6 +11,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -76,6 +78,25 @@ func (env *Env) StartProcess(flags ...string) *Process {
 	env.T.Cleanup(func() { p.checkLog(log.Name()) })
 	env.Operators = append(env.Operators, p)
 	return p
+}
+
+// PeakMemory returns the largest resident set size of the running process, in MiB. It skips the test
+// on a system other than Linux.
+func (p *Process) PeakMemory() int {
+	p.t.Helper()
+	if runtime.GOOS != "linux" {
+		p.t.Skip("only Linux reports the peak memory of a running process")
+	}
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	_, value, _ := strings.Cut(string(status), "VmHWM:")
+	var kib int
+	if _, err := fmt.Sscan(value, &kib); err != nil {
+		p.t.Fatalf("cannot parse VmHWM: %v", err)
+	}
+	return kib >> 10
 }
 
 // Stop sends SIGTERM and waits for the process to exit.

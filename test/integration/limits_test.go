@@ -19,12 +19,15 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/dynamic"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
 func deeplyNested(depth int) json.RawMessage {
@@ -222,4 +225,52 @@ func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
 
 	env.Delete(claim)
 	env.Eventually("the XR to be deleted", env.Gone(xr))
+}
+
+func TestOversizedXRIsNeverAbsentFromASafetyCheck(t *testing.T) {
+	env := framework.New(t)
+	const (
+		items = `"items":{"type":"array","items":{"type":"object"}}`
+		extra = `"extra":{"type":"string"}`
+	)
+	schemaWith := func(properties string) string {
+		return `{"type":"object","properties":{"spec":{"type":"object","properties":{` + properties + `}}}}`
+	}
+	xrd := framework.XRD("Heap", v1.ScopeNamespaced, schemaWith(items+","+extra))
+	env.Create(xrd)
+	xr := env.Object(env.WaitEstablished("Heap"), "large")
+	xr.Object["spec"] = map[string]any{}
+	env.Create(xr)
+	env.MergePatch(xr, `{"spec":{"items":%s}}`, emptyObjects(260000))
+	env.WaitSyncError(xr, "--max-decoded-object-bytes")
+
+	// The XR has no data and no value in the field, but the operator cannot know that.
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace}}
+	if message := env.ExpectDeletionDenied(namespace); !strings.Contains(message, "1 Heap") {
+		t.Errorf("the denial does not count the XR: %s", message)
+	}
+	env.ConfirmDeletion(xr)
+	env.Eventually("the confirmation to allow the deletion", func() (bool, string) {
+		err := env.Client.Delete(t.Context(), namespace, client.DryRunAll)
+		return err == nil, fmt.Sprint(err)
+	})
+
+	env.MergePatch(xrd, `{"spec":{"versions":[{"name":"v1","served":true,"referenceable":true,"schema":{"openAPIV3Schema":%s}}]}}`, schemaWith(items))
+	env.WaitConditionMessage(xrd, "Established", "--max-decoded-object-bytes", "spec.extra", v1.AnnotationAllowErasure)
+	env.MergePatch(xrd, `{"metadata":{"annotations":{%q:"spec.extra"}}}`, v1.AnnotationAllowErasure)
+	env.WaitEstablished("Heap")
+}
+
+func TestUsageWithDeepManagedFieldsProtects(t *testing.T) {
+	f := usagetest.Fixture{Env: framework.New(t)}
+	used := f.AddConfigMap("used")
+	usage := f.Build(usagetest.Kind, "deep", "spec: {reason: test, of: "+usagetest.Ref(used)+"}")
+	usage.SetManagedFields(deepManagedFields(usage.GetAPIVersion(), 9996))
+	f.Create(usage)
+	f.WaitAvailable(usage)
+	f.AssertDenied(used, "deep")
+
+	// The label without a Usage makes the webhook list all Usages from the API server.
+	unused := f.Add(usagetest.ConfigMapKind, "unused", "metadata: {labels: {crossplane.io/in-use: 'true'}}")
+	f.Must(f.Client.Delete(t.Context(), unused))
 }

@@ -17,6 +17,7 @@ func (op *operator) claimReconciler(xrd *v1.CompositeResourceDefinition, c *engi
 	return claim.NewReconciler(claim.Config{
 		Client:       op.mgr.GetClient(),
 		Dynamic:      op.clients.dynamic,
+		Streamer:     op.clients.store.Streamer,
 		Events:       op.mgr.GetEventRecorder("crosswatch"),
 		Clock:        op.options.Clock,
 		SyncInterval: op.options.SyncInterval,

@@ -62,12 +62,16 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 	if err != nil {
 		return nil, err
 	}
+	newInformer, err := withUsageSources(cfg, monitor.Informers(logger, scheme))
+	if err != nil {
+		return nil, err
+	}
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
 		Scheme:                              scheme,
 		Logger:                              logger,
 		BaseContext:                         base,
 		NewCache:                            kubecache.New,
-		Cache:                               cacheOptions(o, monitor.Informers(logger, scheme)),
+		Cache:                               cacheOptions(o, newInformer),
 		Metrics:                             metricsOptions(o, o.Metrics.Registry),
 		HealthProbeBindAddress:              o.HealthProbeBindAddress,
 		PprofBindAddress:                    o.PprofBindAddress,

@@ -36,6 +36,7 @@ func (op *operator) setUpOperations() error {
 			CheckCallable:           op.connections.operations.CheckCallable,
 			Client:                  c.Client,
 			Live:                    op.clients.dynamic,
+			Streamer:                op.clients.store.Streamer,
 			Events:                  c.Events,
 			Applier:                 apply.NewApplier(op.clients.dynamic),
 			Caller:                  op.connections.operations,

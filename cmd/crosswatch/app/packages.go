@@ -122,7 +122,7 @@ func (op *operator) setUpPackages(ctx context.Context) error {
 		Upgrades: o.Packages.DependencyUpgrades, Downgrades: o.Packages.DependencyDowngrades, ListedFunctions: o.Packages.Functions,
 	}), external.Setup(ctx, mgr, external.Config{Client: c, Events: recorder, Operations: o.runsOperations()}))
 	if o.Packages.ProviderDeletionProtection {
-		err = errors.Join(err, managed.SetupProtection(mgr, op.clients.metadata))
+		err = errors.Join(err, managed.SetupProtection(mgr, op.clients.metadata, op.clients.store.Streamer))
 	}
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ func (op *operator) newPreviewService() *preview.Service {
 		Engine:    op.engine,
 		Client:    op.mgr.GetClient(),
 		Dynamic:   op.clients.dynamic,
+		Streamer:  op.clients.store.Streamer,
 		Discovery: op.clients.discovery,
 		Claim:     claim.Preview,
 		Composite: config,

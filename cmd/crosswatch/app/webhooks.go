@@ -60,6 +60,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Usages:    usages,
 		Metadata:  op.clients.metadata,
 		Dynamic:   op.clients.dynamic,
+		Lister:    op.clients.store.Streamer,
 		XRs:       op.cachedXRs,
 		Consent:   op.newChecker(),
 
@@ -83,5 +84,8 @@ func (op *operator) cachedXRs(xrd string) []*unstructured.Unstructured {
 }
 
 func (op *operator) newChecker() *consent.Checker {
-	return &consent.Checker{Cache: op.mgr.GetClient(), Policies: op.mgr.GetAPIReader(), Live: op.clients.dynamic, Discovery: op.clients.discovery}
+	return &consent.Checker{
+		Cache: op.mgr.GetClient(), Policies: op.mgr.GetAPIReader(),
+		Live: op.clients.dynamic, Lister: op.clients.store.Streamer, Discovery: op.clients.discovery,
+	}
 }

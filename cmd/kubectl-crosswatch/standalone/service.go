@@ -215,14 +215,14 @@ func (r *run) newService(ctx context.Context, cached client.Client, connections 
 	reader := &policyReader{Reader: cached}
 	rules := r.policies
 	config := preview.Config{
-		Engine: e, Client: cached, Dynamic: clients.Dynamic, Discovery: disco,
+		Engine: e, Client: cached, Dynamic: clients.Dynamic, Streamer: clients.Streamer, Discovery: disco,
 		Claim: claim.Preview, Revisions: composition.PreviewRevisions,
 		Composite: preview.CompositeConfig{Settings: r.Composite, Cache: reader, Runner: functionrunner.NewPreviewRunner(cached, schemas, connections)},
 	}
 	if r.Composite.Mode != model.Crossplane { // Crossplane ignores the policies that a rollback leaves behind.
 		var rulesErr, checkerErr error
 		rules, rulesErr = withStoredPolicies(ctx, clients.Dynamic, rules)
-		config.Consent = &consent.Checker{Cache: reader, Policies: reader, Live: clients.Dynamic, Discovery: disco}
+		config.Consent = &consent.Checker{Cache: reader, Policies: reader, Live: clients.Dynamic, Lister: clients.Streamer, Discovery: disco}
 		config.Consent.Providers, checkerErr = newProviderCheck(r.guarded)
 		loadErr := reader.load(ctx, clients.Dynamic)
 		if rulesErr != nil {

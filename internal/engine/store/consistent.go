@@ -5,48 +5,64 @@ package store
 
 import (
 	"context"
+	"iter"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/client-go/dynamic"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
-
-	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
 // ReadConsistent reads the named object, or without a name all that have the labels, from the API
-// server. The result reflects every completed write, and has the form and order of ReadAll's.
-func ReadConsistent(ctx context.Context, resource dynamic.NamespaceableResourceInterface, namespace, name string, match map[string]string) ([]*unstructured.Unstructured, error) {
+// server. The result reflects every completed write. It has the form, order and limits of Read's or
+// ReadAll's. The caller must check that the informer covers the objects.
+func (i *Informer) ReadConsistent(ctx context.Context, namespace, name string, match map[string]string) ([]*unstructured.Unstructured, error) {
 	if !canExist(namespace, name, match) {
 		return nil, nil
 	}
-	from := resource.Namespace(namespace)
-	ctx, cancel := context.WithTimeout(ctx, Timing{}.OrDefaults().List)
+	live := liveObjects{i.streamer, i.kind.Resource}
+	ctx, cancel := context.WithTimeout(ctx, i.timing.List)
 	defer cancel()
 	if name != "" {
-		obj, err := from.Get(ctx, name, metav1.GetOptions{})
-		switch {
-		case apierror.IsObjectNotFound(err):
-			return nil, nil
-		case err != nil:
+		obj, err := live.get(ctx, namespace, name)
+		if obj == nil {
 			return nil, err
 		}
 		trimFields(obj)
 		return []*unstructured.Unstructured{obj}, nil
 	}
-	list, err := from.List(ctx, metav1.ListOptions{LabelSelector: labels.SelectorFromSet(match).String()})
-	if err != nil {
-		return nil, err
-	}
-	out := make([]*unstructured.Unstructured, 0, len(list.Items))
-	for i := range list.Items {
-		trimFields(&list.Items[i])
-		out = append(out, &list.Items[i])
+	var out []*unstructured.Unstructured
+	for obj, err := range live.list(ctx, namespace, match) {
+		if err != nil {
+			return nil, err
+		}
+		trimFields(obj)
+		out = append(out, withoutManagedFields(obj))
 	}
 	slices.SortFunc(out, byName)
 	return out, nil
+}
+
+// An objectSource reads the objects of one kind, like Streamer.get and Streamer.Objects.
+type objectSource interface {
+	get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error)
+	list(ctx context.Context, namespace string, match map[string]string) iter.Seq2[*unstructured.Unstructured, error]
+}
+
+// liveObjects is the objectSource of the API server.
+type liveObjects struct {
+	streamer Streamer
+	resource schema.GroupVersionResource
+}
+
+func (l liveObjects) get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
+	return l.streamer.get(ctx, l.resource, namespace, name)
+}
+
+func (l liveObjects) list(ctx context.Context, namespace string, match map[string]string) iter.Seq2[*unstructured.Unstructured, error] {
+	return l.streamer.Objects(ctx, l.resource, namespace, metav1.ListOptions{LabelSelector: labels.SelectorFromSet(match).String()})
 }
 
 // canExist is false for names and labels that match nothing in a cache, but would fail a request.

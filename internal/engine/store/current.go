@@ -72,6 +72,11 @@ type query struct {
 	match           map[string]string
 }
 
+func (q query) selects(item *metav1.PartialObjectMetadata) bool {
+	nameMatches := q.name == "" || item.Name == q.name
+	return nameMatches && labels.SelectorFromSet(q.match).Matches(labels.Set(item.Labels))
+}
+
 // listMetadata lists the objects that both the query and the informer's policy select.
 func (i *Informer) listMetadata(ctx context.Context, q query) (*metav1.PartialObjectMetadataList, error) {
 	byLabel := labels.Set{}
@@ -85,7 +90,8 @@ func (i *Informer) listMetadata(ctx context.Context, q query) (*metav1.PartialOb
 	maps.Copy(byField, i.policy.Selection.Fields)
 	ctx, cancel := context.WithTimeout(ctx, i.timing.Response)
 	defer cancel()
-	return i.metadata.Namespace(q.namespace).List(ctx, metav1.ListOptions{LabelSelector: byLabel.String(), FieldSelector: byField.String()})
+	options := metav1.ListOptions{LabelSelector: byLabel.String(), FieldSelector: byField.String()}
+	return i.streamer.names(ctx, i.kind.Resource, q.namespace, options, q.selects)
 }
 
 // hasPassed reports whether the cache is newer than the list. Objects that change continuously may
@@ -100,10 +106,7 @@ func (i *Informer) matches(q query, live *metav1.PartialObjectMetadataList) bool
 	want := map[cache.ObjectName]string{}
 	got := map[cache.ObjectName]string{}
 	for _, item := range live.Items {
-		nameMatches := q.name == "" || item.Name == q.name
-		if nameMatches && labels.SelectorFromSet(q.match).Matches(labels.Set(item.Labels)) {
-			want[cache.MetaObjectToName(&item)] = item.ResourceVersion
-		}
+		want[cache.MetaObjectToName(&item)] = item.ResourceVersion
 	}
 	entries := []*Entry{i.Entry(q.namespace, q.name)}
 	if q.name == "" {

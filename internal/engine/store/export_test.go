@@ -5,10 +5,15 @@ package store
 
 import (
 	"context"
+	"iter"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
+
+	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
 // Transform returns the object as it is stored under the policy.
@@ -23,8 +28,36 @@ func Transform(policy *Policy, obj *unstructured.Unstructured) *unstructured.Uns
 // ObjectCache exposes objectCache to tests.
 type ObjectCache struct{ *objectCache }
 
+// dynamicSource adapts a fake client.
+type dynamicSource struct {
+	dynamic.NamespaceableResourceInterface
+}
+
+func (s dynamicSource) get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
+	obj, err := s.Namespace(namespace).Get(ctx, name, metav1.GetOptions{})
+	if apierror.IsObjectNotFound(err) {
+		return nil, nil
+	}
+	return obj, err
+}
+
+func (s dynamicSource) list(ctx context.Context, namespace string, match map[string]string) iter.Seq2[*unstructured.Unstructured, error] {
+	return func(yield func(*unstructured.Unstructured, error) bool) {
+		list, err := s.Namespace(namespace).List(ctx, metav1.ListOptions{LabelSelector: labels.Set(match).String()})
+		if err != nil {
+			yield(nil, err)
+			return
+		}
+		for i := range list.Items {
+			if !yield(&list.Items[i], nil) {
+				return
+			}
+		}
+	}
+}
+
 func NewObjectCache(resource dynamic.NamespaceableResourceInterface, bytes uint64) (ObjectCache, error) {
-	b, err := newObjectCache(resource, bytes, Timing{}, NewMetrics(nil), func(*unstructured.Unstructured) bool { return false })
+	b, err := newObjectCache(dynamicSource{resource}, bytes, Timing{}, NewMetrics(nil), func(*unstructured.Unstructured) bool { return false })
 	return ObjectCache{b}, err
 }
 

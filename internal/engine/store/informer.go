@@ -35,9 +35,9 @@ type Handler interface {
 
 // Clients holds an informer's API clients. Use NewClients to create them.
 type Clients struct {
-	REST     rest.Interface
 	Dynamic  dynamic.Interface
 	Metadata metadata.Interface
+	Streamer Streamer
 	// Monitor, if set, monitors the informer unless its kind is polled.
 	Monitor *Monitor
 	// UnorderedVersions exempts the informer from the detection of etcd restores. The resource
@@ -47,8 +47,6 @@ type Clients struct {
 	Log logr.Logger
 	// Metrics must not be nil. NewClients sets metrics that are not registered.
 	Metrics *Metrics
-
-	limits limits
 }
 
 // NewClients returns Clients that share an HTTP client. If that is nil, it is created from cfg.
@@ -61,18 +59,21 @@ func NewClients(cfg *rest.Config, httpClient *http.Client, maxDecodedBytes int64
 			return Clients{}, fmt.Errorf("cannot create the HTTP client: %w", err)
 		}
 	}
-	c := Clients{Metrics: NewMetrics(nil), limits: limits{maxDecodedBytes}}
+	c := Clients{Metrics: NewMetrics(nil)}
+	objectLimits := limits{maxDecodedBytes}
 	jsonConfig := dynamic.ConfigFor(cfg)
 	jsonConfig.ContentType = runtime.ContentTypeJSON
 	jsonConfig.AcceptContentTypes = runtime.ContentTypeJSON
-	jsonConfig.NegotiatedSerializer = limitingSerializer{jsonConfig.NegotiatedSerializer, c.limits}
-	if c.REST, err = rest.UnversionedRESTClientForConfigAndClient(jsonConfig, httpClient); err != nil {
+	jsonConfig.NegotiatedSerializer = limitingSerializer{jsonConfig.NegotiatedSerializer, objectLimits}
+	jsonClient, err := rest.UnversionedRESTClientForConfigAndClient(jsonConfig, httpClient)
+	if err != nil {
 		return Clients{}, fmt.Errorf("cannot create the REST client: %w", err)
 	}
 	if c.Metadata, err = metadata.NewForConfigAndClient(cfg, httpClient); err != nil {
 		return Clients{}, fmt.Errorf("cannot create the metadata client: %w", err)
 	}
-	c.Dynamic = dynamic.New(c.REST)
+	c.Dynamic = dynamic.New(jsonClient)
+	c.Streamer = Streamer{client: jsonClient, limits: objectLimits}
 	return c, nil
 }
 
@@ -89,7 +90,7 @@ type Informer struct {
 	synced, watching chan struct{}
 	interrupted      chan struct{}
 	epoch            uint64
-	metadata         metadata.Getter
+	streamer         Streamer
 	timing           Timing // with defaults applied
 	unordered        bool   // see Clients.UnorderedVersions
 
@@ -107,13 +108,13 @@ var epochs atomic.Uint64
 func Start(ctx context.Context, c Clients, kind Kind, policy *Policy, h Handler, t Timing) (*Informer, error) {
 	i := &Informer{
 		kind: kind, policy: policy, epoch: epochs.Add(1),
-		metadata: c.Metadata.Resource(kind.Resource), timing: t.OrDefaults(), unordered: c.UnorderedVersions,
+		streamer: c.Streamer, timing: t.OrDefaults(), unordered: c.UnorderedVersions,
 		done: make(chan struct{}), synced: make(chan struct{}), watching: make(chan struct{}), interrupted: make(chan struct{}),
 	}
 	interrupt := sync.OnceFunc(func() { close(i.interrupted) })
 	if policy.Mode != Full {
 		var err error
-		if i.objects, err = newObjectCache(c.Dynamic.Resource(kind.Resource), policy.CacheBytes, t, c.Metrics, i.isDeleted); err != nil {
+		if i.objects, err = newObjectCache(liveObjects{c.Streamer, kind.Resource}, policy.CacheBytes, t, c.Metrics, i.isDeleted); err != nil {
 			return nil, err
 		}
 	}
@@ -275,16 +276,19 @@ func (i *Informer) Wrote(obj *unstructured.Unstructured) {
 	}
 }
 
-// ReadAll is like List but returns full objects. Errors are as for Read.
+// ReadAll is like List but returns full objects, without their managed fields. Errors are as for Read.
 func (i *Informer) ReadAll(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
 	if err := i.CheckCoversAll(namespace, match); err != nil {
 		return nil, err
 	}
-	known := i.List(namespace, match)
-	for _, obj := range known {
+	entries := i.Entries(namespace, match)
+	known := slices.Grow([]*unstructured.Unstructured(nil), len(entries))
+	for _, entry := range entries {
+		obj := entry.Object()
 		if err := CheckReadable(obj); err != nil {
 			return nil, err
 		}
+		known = append(known, withoutManagedFields(obj))
 	}
 	if i.objects == nil {
 		return known, nil

@@ -86,7 +86,7 @@ func TestHostileObjectIsCachedWholeOrAsPlaceholder(t *testing.T) {
 			}
 			for _, mode := range []Mode{OnDemand, Projected, Full} {
 				l := configMapLister(mode)
-				l.limits = limits{DefaultMaxDecodedBytes}
+				l.streamer.limits = limits{DefaultMaxDecodedBytes}
 				var logged string
 				l.transformer.log = funcr.New(func(_, args string) { logged += args }, funcr.Options{})
 				list, err := l.decodeList(strings.NewReader(listOf(tc.object, next)))

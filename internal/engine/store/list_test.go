@@ -11,11 +11,19 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/internalversion"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 func configMapLister(mode Mode) lister {
 	return lister{transformer: &transformer{kind: schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}, policy: &Policy{Mode: mode}}}
+}
+
+func (l lister) decodeList(body io.Reader) (*internalversion.List, error) {
+	list := &internalversion.List{}
+	page, err := scanList(body, l.appendTo(list))
+	list.ListMeta = page
+	return list, err
 }
 
 const sampleList = `{"kind":"ConfigMapList","items":[{"n":1},{"n":0.5}],"other":{},"metadata":{"resourceVersion":"7","continue":"next"}}`

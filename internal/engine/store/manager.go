@@ -4,12 +4,17 @@
 package store
 
 import (
+	"context"
 	"fmt"
 	"sync"
 	"time"
 
 	"github.com/go-logr/logr"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 )
@@ -35,6 +40,37 @@ func (m *Monitor) Informers(log logr.Logger, scheme *runtime.Scheme) NewInformer
 		gvk, _ := apiutil.GVKForObject(example, scheme) // the cache has already resolved the kind
 		m.add(&probe{kind: gvk.GroupKind(), informer: informer, client: client})
 		return informer
+	}
+}
+
+// SchemaBoundedSource lists and watches unstructured objects for a manager's cache, whose own source
+// fails on one object with deep managed fields. See Streamer.SchemaBounded. The clients must have no
+// size limit, because that cache cannot hold placeholders.
+func (c Clients) SchemaBoundedSource(resource schema.GroupVersionResource) cache.ListerWatcher {
+	return &cache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
+			list := &unstructured.UnstructuredList{}
+			page, err := c.Streamer.SchemaBounded().readObjects(ctx, resource, metav1.NamespaceAll, o, func(obj *unstructured.Unstructured, unreadable error) error {
+				list.Items = append(list.Items, *obj)
+				return unreadable
+			})
+			list.SetResourceVersion(page.ResourceVersion)
+			list.SetContinue(page.Continue)
+			return list, err
+		},
+		WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
+			w, err := c.Dynamic.Resource(resource).Watch(ctx, o)
+			if err != nil {
+				return nil, err
+			}
+			return watch.Filter(w, func(event watch.Event) (watch.Event, bool) {
+				if obj, ok := event.Object.(*unstructured.Unstructured); ok {
+					delete(obj.Object, noteKey)
+					obj.SetManagedFields(nil)
+				}
+				return event, true
+			}), nil
+		},
 	}
 }
 

@@ -12,14 +12,9 @@ import (
 
 	"github.com/maypok86/otter/v2"
 	"golang.org/x/sync/singleflight"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
-	"k8s.io/client-go/dynamic"
-
-	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
 // maxIndividualGets is the most cache misses that readAll fetches one by one. A list costs the API
@@ -29,8 +24,8 @@ const maxIndividualGets = 8
 // objectCache fetches full objects on demand for an informer that stores partial ones. It caches
 // each object until it changes or is evicted. It is safe for concurrent use.
 type objectCache struct {
-	resource dynamic.NamespaceableResourceInterface
-	timing   Timing
+	source objectSource
+	timing Timing
 
 	// isDeleted reports whether the object is no longer in the informer's store.
 	isDeleted func(*unstructured.Unstructured) bool
@@ -49,10 +44,10 @@ type cachedObject struct {
 }
 
 func newObjectCache(
-	resource dynamic.NamespaceableResourceInterface, bytes uint64, timing Timing, metrics *Metrics,
+	source objectSource, bytes uint64, timing Timing, metrics *Metrics,
 	isDeleted func(*unstructured.Unstructured) bool,
 ) (*objectCache, error) {
-	c := &objectCache{resource: resource, timing: timing.OrDefaults(), isDeleted: isDeleted, counts: counts{metrics: metrics}}
+	c := &objectCache{source: source, timing: timing.OrDefaults(), isDeleted: isDeleted, counts: counts{metrics: metrics}}
 	var err error
 	c.entries, err = otter.New(&otter.Options[types.UID, *cachedObject]{
 		MaximumWeight: max(1, bytes), // a limit of 1 caches nothing
@@ -101,18 +96,15 @@ func (c *objectCache) read(ctx context.Context, known *unstructured.Unstructured
 
 func (c *objectCache) get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
 	c.counts.miss(1)
-	obj, err := c.resource.Namespace(namespace).Get(ctx, name, metav1.GetOptions{})
-	switch {
-	case apierror.IsObjectNotFound(err):
-		return nil, nil
-	case err != nil:
+	obj, err := c.source.get(ctx, namespace, name)
+	if obj == nil {
 		return nil, err
 	}
 	return obj, c.add(obj)
 }
 
 // readAll returns the full objects for known, which must contain every stored object that matches
-// the namespace and labels.
+// the namespace and labels. They have no managed fields.
 func (c *objectCache) readAll(ctx context.Context, known []*unstructured.Unstructured, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
 	out := make([]*unstructured.Unstructured, 0, len(known))
 	var missing []*unstructured.Unstructured
@@ -125,7 +117,7 @@ func (c *objectCache) readAll(ctx context.Context, known []*unstructured.Unstruc
 		case obj == nil:
 			missing = append(missing, stored)
 		case hasLabels(obj, match): // the cached object may have newer labels
-			out = append(out, obj)
+			out = append(out, withoutManagedFields(obj))
 		}
 	}
 	if len(missing) > maxIndividualGets {
@@ -137,7 +129,7 @@ func (c *objectCache) readAll(ctx context.Context, known []*unstructured.Unstruc
 			return nil, err
 		}
 		if obj != nil && hasLabels(obj, match) {
-			out = append(out, obj)
+			out = append(out, withoutManagedFields(obj))
 		}
 	}
 	return out, nil
@@ -146,17 +138,16 @@ func (c *objectCache) readAll(ctx context.Context, known []*unstructured.Unstruc
 func (c *objectCache) list(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timing.List)
 	defer cancel()
-	list, err := c.resource.Namespace(namespace).List(ctx, metav1.ListOptions{LabelSelector: labels.SelectorFromSet(match).String()})
-	if err != nil {
-		return nil, err
-	}
-	c.counts.miss(len(list.Items))
-	out := make([]*unstructured.Unstructured, 0, len(list.Items))
-	for i := range list.Items {
-		if err := c.add(&list.Items[i]); err != nil {
+	var out []*unstructured.Unstructured
+	for obj, err := range c.source.list(ctx, namespace, match) {
+		if err != nil {
 			return nil, err
 		}
-		out = append(out, &list.Items[i])
+		c.counts.miss(1)
+		if err := c.add(obj); err != nil {
+			return nil, err
+		}
+		out = append(out, withoutManagedFields(obj))
 	}
 	return out, nil
 }

@@ -49,7 +49,7 @@ type source struct {
 
 func newSource(c Clients, kind Kind, namespace string, k *transformer, t Timing, failed func(error), opened func()) *source {
 	r := &retryClient{timing: t.OrDefaults(), failed: failed, selection: k.policy.Selection, transform: k.transform}
-	r.list = lister{client: c.REST, resource: kind.Resource, namespace: namespace, transformer: k, limits: c.limits}.list
+	r.list = lister{streamer: c.Streamer, resource: kind.Resource, namespace: namespace, transformer: k}.list
 	r.watch = c.Metadata.Resource(kind.Resource).Namespace(namespace).Watch
 	if k.policy.Mode != OnDemand {
 		fallback := &watchFallback{objects: c.Dynamic.Resource(kind.Resource).Namespace(namespace).Watch, metadata: r.watch, list: r.list}

@@ -5,6 +5,7 @@ package store
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/go-logr/logr"
@@ -157,6 +158,18 @@ func trimFields(obj *unstructured.Unstructured) {
 		return
 	}
 	metadata["managedFields"] = own
+}
+
+// withoutManagedFields returns a shallow copy for a list that a function will receive. A tenant can
+// forge the entries that trimFields keeps, and no limit on a function's request counts them.
+func withoutManagedFields(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	content := maps.Clone(obj.Object)
+	if metadata, ok := content["metadata"].(map[string]any); ok {
+		metadata = maps.Clone(metadata)
+		delete(metadata, "managedFields")
+		content["metadata"] = metadata
+	}
+	return &unstructured.Unstructured{Object: content}
 }
 
 // markEntry calls markEmptyMaps for an entry that the operator has applied.

@@ -6,9 +6,11 @@ package usage
 import (
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -22,14 +24,24 @@ import (
 
 const usedField = "used"
 
+// A Lister lists from the API server, one object at a time; see store.Streamer.SchemaBounded.
+type Lister interface {
+	Objects(ctx context.Context, resource schema.GroupVersionResource, namespace string, o metav1.ListOptions) iter.Seq2[*unstructured.Unstructured, error]
+}
+
+// Resource returns the resource of one of v1beta1.UsageKinds.
+func Resource(kind schema.GroupVersionKind) schema.GroupVersionResource {
+	return kind.GroupVersion().WithResource(strings.ToLower(kind.Kind) + "s")
+}
+
 // Index looks up stored Usages by their used object. It is safe for concurrent use.
 type Index struct {
 	cache cache.Cache
-	live  client.Reader
+	live  Lister
 }
 
-// NewIndex adds an informer for each Usage kind to c. The live reader must bypass the cache.
-func NewIndex(ctx context.Context, c cache.Cache, live client.Reader) (*Index, error) {
+// NewIndex adds an informer for each Usage kind to c.
+func NewIndex(ctx context.Context, c cache.Cache, live Lister) (*Index, error) {
 	for _, kind := range v1beta1.UsageKinds() {
 		err := c.IndexField(ctx, newObject(kind), usedField, func(obj client.Object) []string {
 			u, err := Decode(obj.(*unstructured.Unstructured))
@@ -55,7 +67,25 @@ func indexValue(k Key) string { return k.Group + "/" + k.Kind + "/" + k.Namespac
 
 // Referencing returns the cached Usages of the object, including released ones, in a stable order.
 func (i *Index) Referencing(ctx context.Context, used Key) ([]*Usage, error) {
-	return list(ctx, i.cache, used, client.MatchingFields{usedField: indexValue(used)})
+	return find(used, func(kind schema.GroupVersionKind) iter.Seq2[*unstructured.Unstructured, error] {
+		return i.cached(ctx, kind, used)
+	})
+}
+
+func (i *Index) cached(ctx context.Context, kind schema.GroupVersionKind, used Key) iter.Seq2[*unstructured.Unstructured, error] {
+	return func(yield func(*unstructured.Unstructured, error) bool) {
+		all := &unstructured.UnstructuredList{}
+		all.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
+		if err := i.cache.List(ctx, all, client.MatchingFields{usedField: indexValue(used)}); err != nil {
+			yield(nil, err)
+			return
+		}
+		for n := range all.Items {
+			if !yield(&all.Items[n], nil) {
+				return
+			}
+		}
+	}
 }
 
 // Protecting returns the cached Usages that deny the object's deletion, in a stable order.
@@ -66,20 +96,21 @@ func (i *Index) Protecting(ctx context.Context, used Key) ([]*Usage, error) {
 
 // ProtectingLive is like Protecting, but lists all Usages from the API server.
 func (i *Index) ProtectingLive(ctx context.Context, used Key) ([]*Usage, error) {
-	all, err := list(ctx, i.live, used)
+	all, err := find(used, func(kind schema.GroupVersionKind) iter.Seq2[*unstructured.Unstructured, error] {
+		return i.live.Objects(ctx, Resource(kind), metav1.NamespaceAll, metav1.ListOptions{})
+	})
 	return slices.DeleteFunc(all, (*Usage).IsReleased), err
 }
 
-func list(ctx context.Context, from client.Reader, used Key, options ...client.ListOption) ([]*Usage, error) {
+// find returns the Usages of the object among those that list yields for each kind.
+func find(used Key, list func(schema.GroupVersionKind) iter.Seq2[*unstructured.Unstructured, error]) ([]*Usage, error) {
 	var found []*Usage
 	for _, kind := range v1beta1.UsageKinds() {
-		all := &unstructured.UnstructuredList{}
-		all.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
-		if err := from.List(ctx, all, options...); err != nil {
-			return nil, fmt.Errorf("cannot list %s: %w", kind.GroupKind(), err)
-		}
-		for i := range all.Items {
-			u, err := Decode(&all.Items[i])
+		for obj, err := range list(kind) {
+			if err != nil {
+				return nil, fmt.Errorf("cannot list %s: %w", kind.GroupKind(), err)
+			}
+			u, err := Decode(obj)
 			if err != nil {
 				return nil, err
 			}

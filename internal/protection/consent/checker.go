@@ -42,6 +42,8 @@ type Checker struct {
 	// Live reads from the API server, so that a check covers all shards and needs no leader. It must
 	// have no client-side rate limit, because a namespace can have hundreds of protected kinds.
 	Live dynamic.Interface
+	// Lister lists from the API server, and must have no rate limit either.
+	Lister Lister
 	// Discovery must not be cached.
 	Discovery discovery.DiscoveryInterfaceWithContext
 	// Providers is nil if the deletions of Providers, their revisions and MRDs are not checked.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -34,6 +35,12 @@ const (
 	// maxDepth limits the search through owner references, which users can make cyclic.
 	maxDepth = 32
 )
+
+// A Lister is store.Streamer. With an error, it yields either nil or the placeholder of an object that
+// exceeds the limits for decoding it.
+type Lister interface {
+	Objects(ctx context.Context, resource schema.GroupVersionResource, namespace string, o metav1.ListOptions) iter.Seq2[*unstructured.Unstructured, error]
+}
 
 // A ReadError reports that a check could not read a kind or an API group.
 type ReadError struct {
@@ -136,33 +143,50 @@ func (k *check) search(ctx context.Context, kinds []Kind, namespace string) (str
 	return strings.Join(counts[:min(len(counts), namedKinds)], ", "), err
 }
 
-// searchKind keeps only one page of objects and their XRs in memory.
+// searchKind keeps only one object and its XRs in memory.
 func (k *check) searchKind(ctx context.Context, kind Kind, namespace string) (int, error) {
 	found := 0
-	options := metav1.ListOptions{Limit: PageSize}
-	for {
-		list, err := k.Live.Resource(kind.Resource).Namespace(namespace).List(ctx, options)
-		if err != nil {
+	tree := k.newCheck(k.rules)
+	for obj, err := range k.Lister.Objects(ctx, kind.Resource, namespace, metav1.ListOptions{Limit: PageSize}) {
+		if obj == nil {
 			return found, k.ignoreUnusable(ctx, kind, err)
 		}
-		page := k.newCheck(k.rules)
-		for i := range list.Items {
-			counts, err := page.countsAsData(ctx, kind, &list.Items[i])
-			if err != nil {
-				return found, err
-			}
-			if counts {
-				found++
-			}
-			if found == maxCounted {
-				return found, nil
-			}
+		isPlaceholder := err != nil
+		// The resources of an XR usually have adjacent names, and then share one read of it.
+		if owner := metav1.GetControllerOfNoCopy(obj); owner == nil || tree.parents[owner.UID] == nil {
+			clear(tree.parents)
 		}
-		options.Continue = list.GetContinue()
-		if options.Continue == "" {
-			return found, nil
+		var counts bool
+		if isPlaceholder {
+			counts, err = tree.lacksConsent(ctx, obj)
+		} else {
+			counts, err = tree.countsAsData(ctx, kind, obj)
+		}
+		if err != nil {
+			return found, err
+		}
+		if counts {
+			found++
+		}
+		if found == maxCounted {
+			break
 		}
 	}
+	return found, nil
+}
+
+// lacksConsent decides on an object of which only the metadata can be read. It may have data, so it
+// denies the deletion unless it or its XR is confirmed.
+func (k *check) lacksConsent(ctx context.Context, placeholder *unstructured.Unstructured) (bool, error) {
+	if protection.IsConfirmed(placeholder) {
+		return false, nil
+	}
+	parent, _, err := k.parentOf(ctx, placeholder)
+	if parent == nil {
+		return true, err
+	}
+	released, err := k.isReleased(ctx, parent)
+	return !released, err
 }
 
 // ignoreUnusable returns the error of a list, unless it shows that the kind has no composed objects.

@@ -20,7 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/discovery"
-	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -28,6 +27,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 // responses maps the last segment of a path, followed by any continue token, to YAML or a status code.
@@ -50,6 +50,8 @@ func (r responses) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 }
 
+const maxDecodedBytes = 64 << 10
+
 func newChecker(t *testing.T, r responses, cached ...client.Object) *Checker {
 	t.Helper()
 	r["api"] = "{versions: []}"
@@ -71,7 +73,11 @@ func newChecker(t *testing.T, r responses, cached ...client.Object) *Checker {
 	crd.Name = "databases.example.org"
 	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(xrd, crd).WithObjects(cached...).Build()
 	cfg := &rest.Config{Host: server.URL, QPS: -1}
-	return &Checker{Cache: cache, Policies: cache, Live: dynamic.NewForConfigOrDie(cfg), Discovery: discovery.NewDiscoveryClientForConfigOrDie(cfg)}
+	clients, err := store.NewClients(cfg, nil, maxDecodedBytes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &Checker{Cache: cache, Policies: cache, Live: clients.Dynamic, Lister: clients.Streamer, Discovery: discovery.NewDiscoveryClientForConfigOrDie(cfg)}
 }
 
 func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
@@ -91,6 +97,9 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 		return "{apiVersion: example.org/v1, kind: DatabaseList, items: [" + object("Database", "db", metadata...) + "]}"
 	}
 	owned := list(composed, ofApp)
+	oversized := func(metadata ...string) string {
+		return strings.Replace(list(metadata...), "forProvider: {}", "forProvider: {a: "+strings.Repeat("a", maxDecodedBytes)+"}", 1)
+	}
 	continued := strings.Replace(list(composed), "items:", "metadata: {continue: '2'}, items:", 1)
 	const crd = "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: databases.example.org}, " +
 		"spec: {scope: Namespaced, names: {kind: Database}, versions: [{name: v1, served: true}]}, status: {conditions: [{type: Established, status: 'True'}]}}"
@@ -101,31 +110,35 @@ func TestNamespaceIsCheckedFromLiveReads(t *testing.T) {
 		responses responses
 		want      string
 	}{
-		"NotComposed":       {responses{"databases": list()}, ""},
-		"WithoutAnOwner":    {responses{"databases": list(composed)}, denied},
-		"SetToOrphan":       {responses{"databases": strings.Replace(list(composed), "'*'", "Observe, Create, Update", 1)}, denied},
-		"CopiedAnnotation":  {responses{"databases": list(composed, ofOther)}, ""},
-		"XRWithoutAnXRD":    {responses{"databases": list(composed, ofOther, "managedFields: [{manager: apiextensions.crossplane.io/composed/1}]")}, denied},
-		"ImpossibleOwner":   {responses{"databases": list(composed, strings.Replace(ofApp, "name: app", "name: a/b", 1))}, ""},
-		"CopiedLabels":      {responses{"databases": list(composed, ofOther, "labels: {crossplane.io/composite: app}")}, ""},
-		"XRWithoutAStatus":  {responses{"databases": owned, "app": object("App", "app")}, denied},
-		"ConfirmedXR":       {responses{"databases": owned, "app": object("App", "app", confirmed)}, ""},
-		"CycleOfXRs":        {responses{"databases": owned, "app": object("App", "app", ofApp)}, denied},
-		"DeletedXR":         {responses{"databases": owned, "db": object("Database", "db", composed, ofApp)}, ""},
-		"OrphanedMeanwhile": {responses{"databases": owned, "db": object("Database", "db", composed)}, denied},
-		"UnreadableXR":      {responses{"databases": owned, "app": "403"}, "cannot read kind App"},
-		"OnALaterPage":      {responses{"databases": "{apiVersion: example.org/v1, kind: DatabaseList, metadata: {continue: '2'}, items: []}", "databases2": list(composed)}, denied},
-		"EndlessPages":      {responses{"databases": continued, "databases2": continued}, "including at least 64 Database.example.org. "},
-		"ForbiddenKind":     {responses{"databases": "403"}, ""},
-		"FailingKind":       {responses{"databases": "500"}, failed},
-		"UndiscoveredKind":  {undiscovered(crd, list(composed)), denied},
-		"StartingAPIServer": {undiscovered(crd, "404"), failed},
-		"UnreadableCRD":     {undiscovered("500", list()), "cannot read CRD databases.example.org"},
-		"DeletedCRD":        {undiscovered("404", "404"), ""},
-		"UnservedCRD":       {undiscovered(strings.Replace(crd, "true", "false", 1), "404"), ""},
-		"UnestablishedCRD":  {undiscovered(strings.Replace(crd, "True", "False", 1), "404"), ""},
-		"DeletedKind":       {responses{}, ""},
-		"RemovedVersion":    {responses{"databases.example.org": object("CustomResourceDefinition", "crd")}, failed},
+		"NotComposed":            {responses{"databases": list()}, ""},
+		"WithoutAnOwner":         {responses{"databases": list(composed)}, denied},
+		"SetToOrphan":            {responses{"databases": strings.Replace(list(composed), "'*'", "Observe, Create, Update", 1)}, denied},
+		"CopiedAnnotation":       {responses{"databases": list(composed, ofOther)}, ""},
+		"XRWithoutAnXRD":         {responses{"databases": list(composed, ofOther, "managedFields: [{manager: apiextensions.crossplane.io/composed/1}]")}, denied},
+		"ImpossibleOwner":        {responses{"databases": list(composed, strings.Replace(ofApp, "name: app", "name: a/b", 1))}, ""},
+		"CopiedLabels":           {responses{"databases": list(composed, ofOther, "labels: {crossplane.io/composite: app}")}, ""},
+		"XRWithoutAStatus":       {responses{"databases": owned, "app": object("App", "app")}, denied},
+		"ConfirmedXR":            {responses{"databases": owned, "app": object("App", "app", confirmed)}, ""},
+		"CycleOfXRs":             {responses{"databases": owned, "app": object("App", "app", ofApp)}, denied},
+		"DeletedXR":              {responses{"databases": owned, "db": object("Database", "db", composed, ofApp)}, ""},
+		"OrphanedMeanwhile":      {responses{"databases": owned, "db": object("Database", "db", composed)}, denied},
+		"UnreadableXR":           {responses{"databases": owned, "app": "403"}, "cannot read kind App"},
+		"OnALaterPage":           {responses{"databases": "{apiVersion: example.org/v1, kind: DatabaseList, metadata: {continue: '2'}, items: []}", "databases2": list(composed)}, denied},
+		"EndlessPages":           {responses{"databases": continued, "databases2": continued}, "including at least 64 Database.example.org. "},
+		"Oversized":              {responses{"databases": oversized()}, denied},
+		"OversizedOfAnXR":        {responses{"databases": oversized(composed, ofApp), "app": object("App", "app")}, denied},
+		"OversizedConfirmed":     {responses{"databases": oversized(confirmed)}, ""},
+		"OversizedOfConfirmedXR": {responses{"databases": oversized(composed, ofApp), "app": object("App", "app", confirmed)}, ""},
+		"ForbiddenKind":          {responses{"databases": "403"}, ""},
+		"FailingKind":            {responses{"databases": "500"}, failed},
+		"UndiscoveredKind":       {undiscovered(crd, list(composed)), denied},
+		"StartingAPIServer":      {undiscovered(crd, "404"), failed},
+		"UnreadableCRD":          {undiscovered("500", list()), "cannot read CRD databases.example.org"},
+		"DeletedCRD":             {undiscovered("404", "404"), ""},
+		"UnservedCRD":            {undiscovered(strings.Replace(crd, "true", "false", 1), "404"), ""},
+		"UnestablishedCRD":       {undiscovered(strings.Replace(crd, "True", "False", 1), "404"), ""},
+		"DeletedKind":            {responses{}, ""},
+		"RemovedVersion":         {responses{"databases.example.org": object("CustomResourceDefinition", "crd")}, failed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			namespace := &unstructured.Unstructured{}

@@ -9,6 +9,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"maps"
 	"regexp"
 	"slices"
@@ -17,8 +18,8 @@ import (
 	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
@@ -39,23 +40,24 @@ var plainName = regexp.MustCompile(`^[\w-]{1,63}$`)
 // A Source calls visit for each object of the kind, in the version.
 type Source func(ctx context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error
 
-// Stored returns a Source that lists from the API server, and holds one page at a time.
-func Stored(client dynamic.Interface) Source {
+// A Lister is store.Streamer. With an error, it yields either nil or the placeholder of an object that
+// exceeds the limits for decoding it.
+type Lister interface {
+	Objects(ctx context.Context, resource schema.GroupVersionResource, namespace string, o metav1.ListOptions) iter.Seq2[*unstructured.Unstructured, error]
+}
+
+// Stored returns a Source that lists from the API server, and holds one object at a time. It fails on
+// an object that exceeds the limits, which may have any value.
+func Stored(lister Lister) Source {
 	return func(ctx context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error {
-		objects := client.Resource(k.Resource().GroupResource().WithVersion(version))
-		for options := (metav1.ListOptions{Limit: pageSize}); ; {
-			page, err := objects.List(ctx, options)
+		resource := k.Resource().GroupResource().WithVersion(version)
+		for obj, err := range lister.Objects(ctx, resource, metav1.NamespaceAll, metav1.ListOptions{Limit: pageSize}) {
 			if err != nil {
 				return apierror.Stable(err)
 			}
-			for i := range page.Items {
-				visit(&page.Items[i])
-			}
-			options.Continue = page.GetContinue()
-			if options.Continue == "" {
-				return nil
-			}
+			visit(obj)
 		}
+		return nil
 	}
 }
 
