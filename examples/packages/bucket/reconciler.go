@@ -36,14 +36,19 @@ const (
 	finalizer                 = "finalizer.managedresource.crossplane.io"
 )
 
+// ErrNoProviderConfig ends a reconcile without a status or a finalizer, as Upjet does if the
+// ProviderConfig does not exist.
+var ErrNoProviderConfig = errors.New("the ProviderConfig does not exist")
+
 // Reconciler reconciles one kind of either scope. It is safe for concurrent use on different objects.
 type Reconciler struct {
 	Client client.Client
-	// Kind must have a status subresource, only strings in spec.forProvider, and defaults for
-	// spec.managementPolicies and spec.providerConfigRef. KindLogin manages logins, and any other
-	// kind manages buckets.
+	// Kind must have a status subresource, and defaults for spec.managementPolicies and
+	// spec.providerConfigRef. The strings in spec.forProvider are the settings. KindLogin manages
+	// logins, and any other kind manages buckets.
 	Kind schema.GroupVersionKind
-	// Connect returns the store for a value of spec.providerConfigRef.name.
+	// Connect returns the store for a value of spec.providerConfigRef.name. It may return
+	// ErrNoProviderConfig.
 	Connect func(ctx context.Context, providerConfig string) (Store, error)
 	// Version is reported in status.atProvider.providerVersion.
 	Version string
@@ -54,7 +59,7 @@ type Reconciler struct {
 // fields holds the spec and status of a managed resource.
 type fields struct {
 	Spec struct {
-		ForProvider       map[string]string           `json:"forProvider"`
+		ForProvider       parameters                  `json:"forProvider"`
 		Policies          policies                    `json:"managementPolicies"`
 		DeletionPolicy    string                      `json:"deletionPolicy"`
 		ProviderConfigRef corev1.LocalObjectReference `json:"providerConfigRef"`
@@ -72,7 +77,11 @@ type managed struct {
 	*Reconciler
 	fields
 
-	object   *unstructured.Unstructured
+	object *unstructured.Unstructured
+	// settings has the strings in spec.forProvider.
+	settings map[string]string
+	// password is the value in the Secret of passwordSecretRef, or "".
+	password string
 	external Resource
 	result   reconcile.Result
 }
@@ -87,10 +96,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(m.object.Object, &m.fields); err != nil {
 		return reconcile.Result{}, err
 	}
+	m.settings = settingsOf(m.object)
 	generation := m.object.GetGeneration()
 	synced, err := m.run(ctx)
 	gone := m.deleting() && len(m.object.GetFinalizers()) == 0
-	if apierrors.IsConflict(err) || gone {
+	if apierrors.IsConflict(err) || errors.Is(err, ErrNoProviderConfig) || gone {
 		return reconcile.Result{}, err
 	}
 	if err != nil {
@@ -122,6 +132,12 @@ func (m *managed) run(ctx context.Context) (commonv1.Condition, error) {
 	if err := m.connect(ctx); err != nil {
 		return commonv1.Condition{}, err
 	}
+	if err := m.resolveKey(ctx); err != nil {
+		return commonv1.Condition{}, err
+	}
+	if err := m.loadPassword(ctx); err != nil {
+		return commonv1.Condition{}, err
+	}
 	if synced, busy := m.advance(ctx); busy {
 		return synced, nil
 	}
@@ -141,7 +157,7 @@ func (m *managed) connect(ctx context.Context) error {
 	}
 	name := m.externalName()
 	if store.Key != nil {
-		name = store.Key(name, m.Spec.ForProvider)
+		name = store.Key(name, m.settings)
 	}
 	if m.Kind.Kind == KindLogin {
 		m.external, err = store.Login(name)
@@ -190,7 +206,7 @@ func (m *managed) create(ctx context.Context) error {
 	if err := m.Client.Update(ctx, m.object); err != nil {
 		return err
 	}
-	return m.start(ctx, &operation{creates: true, settings: m.Spec.ForProvider})
+	return m.start(ctx, &operation{creates: true, settings: m.settings})
 }
 
 func (m *managed) perform(ctx context.Context, op *operation) error {
@@ -206,7 +222,7 @@ func (m *managed) perform(ctx context.Context, op *operation) error {
 		}
 		return err
 	}
-	password, err := m.external.Create(op.settings)
+	password, err := m.external.create(op.settings, m.password)
 	if err != nil {
 		return err
 	}
@@ -224,10 +240,12 @@ func (m *managed) update(ctx context.Context, settings map[string]string) error 
 		return nil
 	}
 	m.report(settings)
-	want := merge(settings, m.Spec.ForProvider)
-	if m.Spec.Policies.allow(actionLateInitialize) && !maps.Equal(want, m.Spec.ForProvider) {
-		if err := unstructured.SetNestedStringMap(m.object.Object, want, "spec", "forProvider"); err != nil {
-			return err
+	want := merge(settings, m.settings)
+	if m.Spec.Policies.allow(actionLateInitialize) && !maps.Equal(want, m.settings) {
+		for key, value := range want {
+			if err := unstructured.SetNestedField(m.object.Object, value, "spec", "forProvider", key); err != nil {
+				return err
+			}
 		}
 		if err := m.Client.Update(ctx, m.object); err != nil {
 			return err

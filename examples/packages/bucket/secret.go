@@ -40,6 +40,9 @@ func (m *managed) publish(ctx context.Context, details map[string][]byte) error 
 			secret.Data = map[string][]byte{}
 		}
 		secret.Data["endpoint"] = []byte(m.external.Dir)
+		if m.password != "" {
+			secret.Data["password"] = []byte(m.password)
+		}
 		maps.Copy(secret.Data, details)
 		return nil
 	})

@@ -4,6 +4,7 @@
 package bucket
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -86,6 +87,11 @@ func (r Resource) Observe() (settings map[string]string, exists bool, err error)
 // Create atomically creates an empty resource and returns its password. It fails if the resource
 // exists.
 func (r Resource) Create(settings map[string]string) (password string, err error) {
+	return r.create(settings, "")
+}
+
+// create generates a password if the chosen one is empty.
+func (r Resource) create(settings map[string]string, chosen string) (password string, err error) {
 	staged := r
 	staged.Dir = filepath.Join(r.store.Root, ".new-"+rand.Text())
 	if err := os.MkdirAll(staged.Dir, 0o700); err != nil {
@@ -95,7 +101,7 @@ func (r Resource) Create(settings map[string]string) (password string, err error
 	if err := staged.update(merge(r.store.Defaults, settings)); err != nil {
 		return "", err
 	}
-	password = rand.Text()
+	password = cmp.Or(chosen, rand.Text())
 	if err := os.WriteFile(filepath.Join(staged.Dir, PasswordFile), []byte(password), 0o600); err != nil {
 		return "", err
 	}

@@ -105,6 +105,12 @@ func (a *Account) Password(name string) string {
 	return a.read(a.bucket(name), bucket.PasswordFile)
 }
 
+// SetPassword waits until the bucket exists, and resets its password without the provider's knowledge.
+func (a *Account) SetPassword(name, password string) {
+	a.env.T.Helper()
+	a.write(name, bucket.PasswordFile, password)
+}
+
 // LoginExists reports whether the login exists. It may have been recreated: use ReadAs to detect that.
 func (a *Account) LoginExists(name string) bool {
 	a.env.T.Helper()

@@ -56,7 +56,7 @@ spec:
           spec:
             type: object
             properties:
-              forProvider: {type: object, additionalProperties: {type: string}}
+              forProvider: {type: object, %[6]s}
               managementPolicies:
                 type: array
                 default: ["*"]
@@ -91,8 +91,12 @@ func Install(ctx context.Context, c *framework.Cluster) error {
 		if namespaced(kind) {
 			scope, fields = extv1.NamespaceScoped, namespacedFields
 		}
+		parameters := "additionalProperties: {type: string}"
+		if kind.Kind == BucketKind.Kind { // A Bucket also has references and selectors.
+			parameters = "x-kubernetes-preserve-unknown-fields: true"
+		}
 		crd := &extv1.CustomResourceDefinition{}
-		if err := yaml.UnmarshalStrict(fmt.Appendf(nil, crdFormat, plural(kind), kind.Group, kind.Kind, scope, fields), crd); err != nil {
+		if err := yaml.UnmarshalStrict(fmt.Appendf(nil, crdFormat, plural(kind), kind.Group, kind.Kind, scope, fields, parameters), crd); err != nil {
 			return err
 		}
 		if err := c.Admin.Create(ctx, crd); client.IgnoreAlreadyExists(err) != nil {

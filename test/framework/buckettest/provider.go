@@ -34,6 +34,16 @@ import (
 // LabelTest assigns a cluster-scoped managed resource to a test. Its value is the test's namespace.
 const LabelTest = "example.org/test"
 
+// MissingConfig is the only provider config that does not exist. The provider reports nothing on a
+// managed resource that names it.
+const MissingConfig = "no-such-config"
+
+// GeneratedPassword returns the fields of a Bucket's spec.forProvider with which the provider keeps
+// its password in a Secret, under the key "password". A namespaced Bucket ignores the namespace.
+func GeneratedPassword(namespace, name string) map[string]any {
+	return map[string]any{"autoGeneratePassword": true, "passwordSecretRef": map[string]any{"namespace": namespace, "name": name, "key": "password"}}
+}
+
 // Provider reconciles the managed resources of one test: those in its namespace, and the
 // cluster-scoped ones with its LabelTest. It makes no request at rest, but retries failures.
 type Provider struct {
@@ -182,6 +192,9 @@ func (p *Provider) KeyBy(key func(externalName string, settings map[string]strin
 }
 
 func (p *Provider) storeOf(_ context.Context, providerConfig string) (bucket.Store, error) {
+	if providerConfig == MissingConfig {
+		return bucket.Store{}, bucket.ErrNoProviderConfig
+	}
 	store := p.AccountOf(providerConfig).connect()
 	p.mu.Lock()
 	defer p.mu.Unlock()
