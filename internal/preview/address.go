@@ -44,7 +44,7 @@ func movedParts(c change) (parts []*protection.AddressPart) {
 		if part == protection.ExternalName {
 			value = cmp.Or(value, c.after.GetName()) // This is the providers' default.
 		}
-		if part.Changes(c.before, value) {
+		if part.Changes(c.before, value) && !part.MayCorrect(c.before) {
 			parts = append(parts, part)
 		}
 	}

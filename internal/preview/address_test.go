@@ -14,7 +14,7 @@ import (
 )
 
 func TestChangedAddressAbandonsTheExternalResource(t *testing.T) {
-	const bucket = `{apiVersion: s3.example.org/v1, kind: Bucket, metadata: {name: generated, annotations: {crossplane.io/external-name: orders}},
+	const bucket = `{apiVersion: s3.example.org/v1, kind: Bucket, metadata: {name: generated, finalizers: [a], annotations: {crossplane.io/external-name: orders}},
   spec: {managementPolicies: ['*'], providerConfigRef: {name: prod}, forProvider: {region: west, size: small}}}`
 	const annotation = "crossplane.io/external-name: orders"
 	for name, tc := range map[string]struct {
@@ -26,6 +26,7 @@ func TestChangedAddressAbandonsTheExternalResource(t *testing.T) {
 		"removed name":         {update: []string{annotation, ""}, want: `the external name "orders" is removed`},
 		"changed region":       {update: []string{"west", "east"}, want: `the region changes from "west" to "east"`},
 		"changed account":      {update: []string{"prod", "test"}, want: `the ProviderConfig changes from "prod" to "test"`},
+		"corrected account":    {stored: []string{"finalizers: [a], ", ""}, update: []string{"prod", "test"}},
 		"removed default name": {stored: []string{"generated", "orders"}, update: []string{annotation, ""}},
 		"observer":             {stored: []string{"*", "Observe"}, update: []string{"orders", "sales"}},
 		"other field":          {update: []string{"small", "large"}},

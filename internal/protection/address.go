@@ -126,3 +126,10 @@ func MayChangeAddress(stored, desired *unstructured.Unstructured) bool {
 
 // MayLoseName reports whether an update can remove the external name of a stored MR.
 func MayLoseName(stored *unstructured.Unstructured) bool { return wasNeverCreated(stored) }
+
+// MayCorrect reports whether an update can change this part of a stored MR, even if the rest of its
+// address must stay. That is true of the ProviderConfig until a provider has acted on the MR. Upjet
+// reports nothing if the ProviderConfig does not exist, so there is no failure to wait for.
+func (p *AddressPart) MayCorrect(stored *unstructured.Unstructured) bool {
+	return p.ConfigField() != "" && isUntouched(stored)
+}

@@ -121,6 +121,17 @@ func wasNeverCreated(obj *unstructured.Unstructured) bool {
 	return annotations["crossplane.io/external-create-failed"] != "" && annotations["crossplane.io/external-create-succeeded"] == ""
 }
 
+// isUntouched reports whether an MR has no finalizer, no status and no annotation about a creation.
+func isUntouched(obj *unstructured.Unstructured) bool {
+	for key := range obj.GetAnnotations() {
+		if strings.HasPrefix(key, "crossplane.io/external-create-") {
+			return false
+		}
+	}
+	status, _ := obj.Object["status"].(map[string]any)
+	return len(obj.GetFinalizers()) == 0 && len(status) == 0
+}
+
 // IsObserver reports whether obj is an MR that only observes. It is false if a prune has set those
 // policies to orphan the MR, and has recorded the former ones as a JSON object.
 func IsObserver(obj *unstructured.Unstructured) bool {

@@ -112,6 +112,31 @@ func TestMayChangeAddress(t *testing.T) {
 	}
 }
 
+func TestOnlyTheProviderConfigOfAnUntouchedResourceMayBeCorrected(t *testing.T) {
+	t.Parallel()
+	for fields, untouched := range map[string]bool{
+		"metadata: {annotations: {crossplane.io/external-name: a}}": true,
+		"status: {}":                  true,
+		"metadata: {finalizers: [a]}": false,
+		"status: {atProvider: {}}":    false,
+		"status: {conditions: [{type: Synced, status: 'False', reason: ReconcilePaused}]}": false,
+		"metadata: {annotations: {crossplane.io/external-create-pending: a}}":              false,
+		"metadata: {annotations: {crossplane.io/external-create-succeeded: a}}":            false,
+		"metadata: {annotations: {crossplane.io/external-create-failed: a}}":               false,
+	} {
+		stored := object(t, bucket+", spec: {forProvider: {}, managementPolicies: ['*']}, "+fields)
+		for _, part := range AddressOf(stored) {
+			want := untouched && (part.Name == "ProviderConfig" || part.Name == "ProviderConfig kind")
+			if got := part.MayCorrect(stored); got != want {
+				t.Errorf("%s: got %t for the %s, want %t", fields, got, part.Name, want)
+			}
+		}
+		if MayChangeAddress(stored, stored) || MayLoseName(stored) {
+			t.Errorf("%s: the rest of the address may change", fields)
+		}
+	}
+}
+
 func TestExternalIdentity(t *testing.T) {
 	t.Parallel()
 	mr := func(kind, name, config string) string {

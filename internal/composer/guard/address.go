@@ -37,7 +37,7 @@ func (u Update) CheckAddress(defaults model.ConfigDefaults) (v AddressVerdict) {
 	for _, c := range u.AddressChanges(defaults) {
 		if c.AddressPart == protection.ExternalName && u.mayHaveCloudID() {
 			v.Ignored = append(v.Ignored, c)
-		} else {
+		} else if !c.MayCorrect(u.Live) {
 			v.Refused = append(v.Refused, c)
 		}
 	}

@@ -151,3 +151,35 @@ func TestNewNameForADefaultedExternalNameHaltsARolloutInItsPreview(t *testing.T)
 		env.ExpectKept()
 	})
 }
+
+func TestMissingProviderConfigOfANewResourceCanBeCorrected(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := holdtest.New(t, framework.AppKind, "0s")
+		desired := func(name, config, region string) map[string]any {
+			spec := "{providerConfigRef: {kind: ClusterProviderConfig, name: " + config + "}, forProvider: {region: " + region + "}}"
+			return map[string]any{"db": env.ManagedWith(name, spec)}
+		}
+		x := env.Composite("root", desired("db", buckettest.MissingConfig, "north"))
+		env.Create(x)
+		db := env.Managed("db")
+		env.Provider.Poll()
+		env.ExpectField(db, nil, "status")
+		env.ExpectField(db, nil, "metadata", "finalizers")
+
+		env.Desire(x, desired("db", "default", "south"))
+		env.WaitSyncError(x, `cannot change the region`)
+		env.Desire(x, desired("other", "default", "north"))
+		env.WaitSyncError(x, `cannot change the external name`)
+		env.ExpectField(db, buckettest.MissingConfig, "spec", "providerConfigRef", "name")
+
+		env.Desire(x, desired("", "default", "north"))
+		env.Provider.Write("db", "rows of db")
+		env.WaitHealthy(x)
+		env.ExpectIntact(db)
+		env.ExpectExternalName(x, db, "db")
+
+		env.Desire(x, desired("db", buckettest.MissingConfig, "north"))
+		env.WaitSyncError(x, `cannot change the ProviderConfig`)
+		env.ExpectData("db")
+	})
+}
