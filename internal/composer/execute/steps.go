@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
@@ -47,8 +48,8 @@ func (e *executor) remove(ctx context.Context) error {
 			break
 		}
 		done := e.runStep(ctx, step)
-		detachesSecret := slices.ContainsFunc(step.Writes, func(w model.Write) bool { return w.Op == model.DetachSecret })
-		if detachesSecret && !done {
+		isPreparation := len(step.Writes) > 0 && step.Writes[0].Op == model.DetachSecret
+		if isPreparation && !done {
 			unprepared = true
 			e.results.Postponed = true
 		}
@@ -69,8 +70,8 @@ func (e *executor) resume(ctx context.Context) error {
 		}
 		step.Writes = slices.Clone(step.Writes)
 		for i, w := range step.Writes {
-			// A Patch is for a terminating object, and must not reach a successor with the same name.
-			if w.Op != model.Patch {
+			// These writes are for a terminating object, and must not reach a successor with the same name.
+			if w.Op != model.Patch && w.Op != model.DetachSecret {
 				step.Writes[i].Object = e.afterApply(w.Object)
 			}
 		}
@@ -98,7 +99,7 @@ func (e *executor) write(ctx context.Context, w model.Write) (done bool, err err
 	case model.Delete, model.Release:
 		return e.delete(ctx, w)
 	case model.DetachSecret:
-		return e.detachSecret(ctx, w.Object)
+		err = e.detachSecrets(ctx, w.Object.Object)
 	case model.VerifyXR:
 		err = e.verifyXR(ctx)
 	case model.Patch:
@@ -142,17 +143,30 @@ func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err er
 	return false, apierror.Stable(err)
 }
 
-func (e *executor) detachSecret(ctx context.Context, o *model.Observation) (done bool, err error) {
-	name, ok := protection.ConnectionSecret(o.Object)
-	if !ok {
-		return true, nil
+// detachSecrets retries conflicts itself, because no event of a Secret enqueues a deleting XR.
+func (e *executor) detachSecrets(ctx context.Context, mr *unstructured.Unstructured) error {
+	if e.values.Job.IsPreview() {
+		return nil // Its user may not be allowed to read Secrets.
 	}
+	for _, name := range protection.NamedSecrets(mr) {
+		if err := retry.OnError(retry.DefaultRetry, patch.IsStale, func() error { return e.detachSecret(ctx, mr, name) }); err != nil {
+			return fmt.Errorf("cannot keep its Secret %q: %w", name, err)
+		}
+	}
+	return nil
+}
+
+func (e *executor) detachSecret(ctx context.Context, mr *unstructured.Unstructured, name types.NamespacedName) (err error) {
 	secret := &model.Observation{Ref: model.SecretRef(name), Resource: corev1.SchemeGroupVersion.WithResource("secrets")}
 	secret.Object, err = e.client.Live(ctx, secret.Ref, secret.Resource)
-	if secret.Object == nil || !metav1.IsControlledBy(secret.Object, o.Object) {
-		return err == nil, err
+	if secret.Object == nil || !protection.OwnsSecret(mr, secret.Object) {
+		return err
 	}
-	return e.update(ctx, model.Write{Op: model.Update, Object: secret, Patch: identity.DetachPatch(secret)})
+	stored, err := e.patch(ctx, model.Write{Object: secret, Patch: identity.DetachSecretPatch(mr)}, true)
+	if stored != nil {
+		e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: secret.Ref})
+	}
+	return err
 }
 
 func (e *executor) update(ctx context.Context, w model.Write) (done bool, err error) {

@@ -61,3 +61,11 @@ func DetachPatch(o *model.Observation) map[string]any {
 	}
 	return map[string]any{"metadata": map[string]any{"ownerReferences": nil, "labels": map[string]any{xr.LabelTeardownGuard: nil}, "annotations": annotations}}
 }
+
+// DetachSecretPatch keeps a Secret that an orphaned managed resource owns. It removes all owners, as
+// DetachPatch does. Its mark lets a repeated command tell the Secret from one that never had an owner.
+func DetachSecretPatch(mr metav1.Object) map[string]any {
+	patch := DetachPatch(&model.Observation{Object: &unstructured.Unstructured{}})
+	_ = unstructured.SetNestedField(patch, string(mr.GetUID()), "metadata", "annotations", v1.AnnotationDetached) // The path has only maps.
+	return patch
+}

@@ -154,7 +154,7 @@ const (
 	Resume Op = "resume"
 	// Detach is an Update that removes the object from the XR.
 	Detach Op = "detach"
-	// DetachSecret removes the connection Secret from a managed resource, if that controls it.
+	// DetachSecret keeps the Secrets that a managed resource names and owns, such as its connection Secret.
 	DetachSecret Op = "detach the Secret of"
 	// Delete deletes the object, unless it is terminating already.
 	Delete Op = "delete"

@@ -95,14 +95,18 @@ func (p *planner) isHeldFromAbove(o *model.Observation) bool {
 }
 
 // resumeDeleted lets the controller of a paused object finish its deletion. The same write makes a
-// managed resource orphan its external resource, which belongs to its sharer.
-func resumeDeleted(o *model.Observation) []model.Write {
+// managed resource orphan its external resource, which belongs to its sharer. That sharer may need
+// the resource's Secrets, so those are detached first.
+func resumeDeleted(o *model.Observation) (writes []model.Write) {
 	if !xr.IsPausedByHold(o.Object) {
 		return nil
+	}
+	if protection.OrphansWithXR(o.Object) && len(protection.NamedSecrets(o.Object)) > 0 {
+		writes = append(writes, model.Write{Op: model.DetachSecret, Object: o})
 	}
 	patch := identity.PausePatch(false)
 	if spec, _ := protection.OrphanSpec(o.Object); len(spec) > 0 && model.EffectOf(o.Object) == xr.EffectDestroys {
 		patch["spec"] = spec
 	}
-	return []model.Write{{Op: model.Patch, Object: o, Patch: patch}}
+	return append(writes, model.Write{Op: model.Patch, Object: o, Patch: patch})
 }

@@ -95,7 +95,7 @@ func stopPipeline(o *model.Observation, destroysData bool) (writes []model.Write
 }
 
 // orphan returns the next write that keeps the data of an object. A managed resource takes two:
-// Orphan, and then DetachSecret, because its Secret may be the only copy of a generated password.
+// Orphan, and then DetachSecret, because its Secrets may have the only copy of a generated password.
 // Any other object takes one Detach, after which it is absent from the next decision.
 func orphan(o *model.Observation) (model.Write, error) {
 	_, isManaged := protection.OrphanSpec(o.Object)

@@ -176,7 +176,9 @@ func explainTerminating(ready commonv1.Condition, v *model.Values) commonv1.Cond
 }
 
 // rescueCommand first detaches the connection Secret, if that has data. The garbage collector would delete it with
-// the managed resource, and a provider publishes a generated password only once.
+// the managed resource, and a provider publishes a generated password only once. The other Secrets that
+// the resource names may belong to another object or be missing, so the command removes only this owner
+// from them, and continues if that fails.
 func rescueCommand(r model.Applied, spec map[string]any, v *model.Values) string {
 	body, _ := json.Marshal(map[string]any{"spec": spec}) //nolint:errchkjson // The values are strings.
 	command := fmt.Sprintf("kubectl patch %s --type=merge -p '%s'", model.KubectlTarget(r.Ref), body)
@@ -184,10 +186,16 @@ func rescueCommand(r model.Applied, spec map[string]any, v *model.Values) string
 	hasDetails := func(o *model.Observation) bool {
 		return o.Object.GetUID() == r.Object.GetUID() && len(o.ConnectionDetails) > 0
 	}
-	if secret.Name == "" || !slices.ContainsFunc(v.Observed.Composed, hasDetails) {
-		return command
+	if secret.Name != "" && slices.ContainsFunc(v.Observed.Composed, hasDetails) {
+		command = fmt.Sprintf(`kubectl patch secret/%s -n %s --type=merge -p '{"metadata":{"ownerReferences":null}}' && %s`, secret.Name, secret.Namespace, command)
 	}
-	return fmt.Sprintf(`kubectl patch secret/%s -n %s --type=merge -p '{"metadata":{"ownerReferences":null}}' && %s`, secret.Name, secret.Namespace, command)
+	for _, other := range protection.NamedSecrets(r.Object) {
+		if other != secret {
+			command = fmt.Sprintf(`kubectl patch secret/%s -n %s -p '{"metadata":{"ownerReferences":[{"$patch":"delete","uid":%q}]}}'; %s`,
+				other.Name, other.Namespace, r.Object.GetUID(), command)
+		}
+	}
+	return command
 }
 
 // teardownCondition returns a Ready condition that describes what a deleting XR waits for.

@@ -248,5 +248,5 @@ func howToRemoveSharer(tree []object, unused sets.Set[types.UID]) string {
 	case len(tree) > 1:
 		return "Do not attach it. Its managed resources orphan, so save any Secrets and volumes below it, delete it, and only then resume what is paused."
 	}
-	return "Do not attach it or restore its policies. It orphans, so save its connection Secret, delete it, and then resume it if it is paused."
+	return "Do not attach it or restore its policies. It orphans, so save the Secrets that it owns, delete it, and then resume it if it is paused."
 }

@@ -45,6 +45,11 @@ func Bucket(name, externalName string) string {
 	return Resource(name, buckettest.BucketKind, externalName, "spec: {forProvider: {region: north}, writeConnectionSecretToRef: {name: connection}}")
 }
 
+// Generating makes the provider generate the password of a template's Bucket, in the Secret "master".
+func Generating(template string) string {
+	return strings.ReplaceAll(template, "{region: north}", "{region: north, autoGeneratePassword: true, passwordSecretRef: {name: master, key: password} }")
+}
+
 // Password returns the template of a Secret that gets a new password unless the function observes it.
 func Password(name string) string {
 	return Resource(name, secretKind, "", fmt.Sprintf(`data: {password: {{ $p := randAlphaNum 16 | b64enc -}}
@@ -94,6 +99,8 @@ type Env struct {
 	ExternalName string
 	// HasLogins makes Fill wait for the Logins, and ExpectData read with their passwords.
 	HasLogins bool
+	// IsGenerating makes Fill wait for the Secret of a Generating template.
+	IsGenerating bool
 	// SecretNamespace is where Fill looks for Secrets. It defaults to the test's namespace.
 	SecretNamespace string
 
@@ -150,6 +157,9 @@ func (env *Env) Fill() {
 	passwords := 2
 	if env.HasLogins {
 		passwords += 2
+	}
+	if env.IsGenerating {
+		passwords++
 	}
 	env.Eventually("all passwords", func() (bool, string) {
 		list := &unstructured.UnstructuredList{}

@@ -67,7 +67,14 @@ func (s *slot) desired() scenario.Resource {
 		settings[bucket.SettingBucket] = s.level.bucket.key()
 		settings[bucket.SettingOwner] = strconv.FormatBool(s.isOwner())
 	}
-	r.Spec = map[string]any{"forProvider": settings}
+	forProvider := map[string]any{}
+	if s == s.level.bucket {
+		forProvider = buckettest.GeneratedPassword(r.Labels[buckettest.LabelTest], s.passwordSecret())
+	}
+	for key, value := range settings {
+		forProvider[key] = value
+	}
+	r.Spec = map[string]any{"forProvider": forProvider}
 	if a.providerConfig != "" {
 		r.Spec["providerConfigRef"] = map[string]any{"name": a.providerConfig}
 	}

@@ -93,7 +93,8 @@ type slot struct {
 
 	// hasData is true from a write to the bucket, or the saving of a login's password, until the
 	// permitted loss.
-	hasData  bool
+	hasData bool
+	// password is that of a login or of a level's Bucket. The latter is empty after a permitted loss.
 	password string
 	// consent is the effect on the data that a user has agreed to in this step, if any.
 	consent xr.Effect
@@ -413,6 +414,7 @@ func (m *model) verify() {
 	now := m.await("the settled cluster to match the model", m.mismatch)
 	m.staleIDs, m.seen = append(m.staleIDs, sets.List(m.seen.ids.Difference(now.ids))...), now
 	m.seenAt = time.Now()
+	m.expectPasswords()
 	for _, s := range m.slots {
 		s.consent = ""
 		s.guards = slices.DeleteFunc(s.guards, func(guard *slot) bool { return s.isDesired() || !guard.isGuarding() })
@@ -420,6 +422,7 @@ func (m *model) verify() {
 			m.fill(s)
 		}
 	}
+	m.savePasswords()
 }
 
 func (m *model) fill(s *slot) {

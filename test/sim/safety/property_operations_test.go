@@ -278,6 +278,11 @@ func (m *model) createClaim() {
 func (m *model) deleteClaim(kept ...*slot) {
 	m.confirmIfProtected(m.Get(m.root))
 	m.consentTo(m.seen.objects, kept...)
+	for _, s := range kept {
+		if s == s.level.bucket {
+			s.password = "" // Only its own policy orphans it, so its Secret is deleted with it.
+		}
+	}
 	m.Must(m.Client.Delete(m.T.Context(), m.root))
 	m.awaitNoObjects()
 }

@@ -50,6 +50,7 @@ func (m *model) omitObserved() {
 	m.verify()
 	m.separate()
 	omitted := m.omitTogether(l.bucket)
+	l.bucket.password = "" // An observer is not protected, so its Secret is deleted with it.
 	for _, s := range readers {
 		s.guards = nil
 	}

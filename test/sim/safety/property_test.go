@@ -104,6 +104,8 @@ var preludes = [defaultSeeds]operation{
 //     denied if it would destroy protected data. A confirmed one finishes.
 //   - A resource that is omitted together with protected data is as safe as that data. After a revert or
 //     an import, each login reads the data with its old password.
+//   - The generated password that the provider publishes is the one that the database has, also after
+//     the operator has orphaned the Bucket that owned its Secret.
 //   - A login that is removed alone is deleted, also from a numbered list, and during a hold.
 //   - Another kind loses no data, nor does an update that stops orphaning just before the deletion of
 //     the claim.

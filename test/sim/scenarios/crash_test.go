@@ -121,6 +121,7 @@ func newCrashEnv(t *testing.T) (holdtest.Access, *unstructured.Unstructured) {
 	t.Helper()
 	env := holdtest.NewAccess(t, framework.AppKind)
 	resources := env.Resources("db", "owner", "reader", "password")
+	resources["db"] = env.Instance("")
 	resources["other"] = env.Database("other")
 	x := env.StartWithLogins(resources, "owner", "reader")
 	env.Provider.Write("other", "rows of other")
@@ -165,6 +166,7 @@ func crashDuringPrune(t *testing.T) (_ *framework.Env, change, check func()) {
 func crashDuringOrphaning(t *testing.T) (_ *framework.Env, change, check func()) {
 	t.Helper()
 	env, x := newCrashEnv(t)
+	master := env.Get(env.Secret("master"))
 	id := holdDatabase(env, x)
 	return env.Env, func() {
 			for _, name := range []string{"db", "owner", "reader"} {
@@ -181,6 +183,8 @@ func crashDuringOrphaning(t *testing.T) (_ *framework.Env, change, check func())
 		}, func() {
 			env.ExpectAccess("owner", "reader")
 			env.ExpectData("db", "other")
+			env.ExpectIntact(master)
+			env.ExpectField(master, nil, "metadata", "ownerReferences")
 		}
 }
 

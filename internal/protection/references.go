@@ -1,0 +1,104 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package protection
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// A Reference is an object's name in a field of an MR's spec whose key ends in "Ref" or "Refs".
+type Reference struct {
+	// Path has the keys that lead to the field, without list indexes, as in "spec.forProvider.keyRef".
+	Path string
+	// Namespace is empty unless the field has one.
+	Namespace, Name string
+}
+
+// References returns the references at any depth of an MR's spec, in a stable order. It returns nil
+// for any other object.
+func References(obj *unstructured.Unstructured) []Reference {
+	if !IsManaged(obj) {
+		return nil
+	}
+	return referencesIn("spec", obj.Object["spec"])
+}
+
+func referencesIn(path string, value any) (refs []Reference) {
+	switch value := value.(type) {
+	case []any:
+		for _, item := range value {
+			refs = append(refs, referencesIn(path, item)...)
+		}
+	case map[string]any:
+		ref := Reference{Path: path}
+		ref.Namespace, _ = value["namespace"].(string)
+		ref.Name, _ = value["name"].(string)
+		if ref.Name != "" && ref.endsIn("Ref") {
+			refs = append(refs, ref)
+		}
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			refs = append(refs, referencesIn(path+"."+key, value[key])...)
+		}
+	}
+	return refs
+}
+
+// endsIn also accepts the plural.
+func (r Reference) endsIn(suffix string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(r.Path, "s"), suffix)
+}
+
+func (r Reference) namesSecret() bool {
+	return r.endsIn("SecretRef") || r.endsIn(".secretRef") || r.endsIn(".writeConnectionSecretToRef")
+}
+
+// MayName reports whether this reference of the MR can mean the target. Most references have no
+// kind, so any object with the name matches, unless the field is known to name another kind.
+func (r Reference) MayName(mr *unstructured.Unstructured, target xr.ObjectID) bool {
+	namespace := cmp.Or(r.Namespace, mr.GetNamespace())
+	isElsewhere := namespace != "" && target.Namespace != "" && namespace != target.Namespace
+	switch {
+	case r.Name != target.Name || isElsewhere:
+		return false
+	case r.namesSecret():
+		return strings.HasSuffix(target.Kind, "Secret")
+	case r.endsIn(".providerConfigRef"):
+		return strings.HasSuffix(target.Kind, "ProviderConfig")
+	}
+	return true
+}
+
+// NamedSecrets returns each Secret that an MR names and could own, including its connection Secret.
+// A namespaced MR can own only those in its namespace. The names are user input, so the caller must
+// check OwnsSecret before it changes one.
+func NamedSecrets(mr *unstructured.Unstructured) (secrets []types.NamespacedName) {
+	for _, ref := range References(mr) {
+		secret := types.NamespacedName{Namespace: cmp.Or(mr.GetNamespace(), ref.Namespace), Name: ref.Name}
+		isValid := len(validation.IsDNS1123Label(secret.Namespace))+len(validation.IsDNS1123Subdomain(secret.Name)) == 0
+		if ref.namesSecret() && isValid && !slices.Contains(secrets, secret) {
+			secrets = append(secrets, secret)
+		}
+	}
+	return secrets
+}
+
+// OwnsSecret reports whether the Secret lists the MR as an owner, and has no other controller that
+// would keep it. Upjet gives the Secret of a generated password an owner, but no controller.
+func OwnsSecret(mr, secret metav1.Object) bool {
+	isMR := func(owner metav1.OwnerReference) bool { return owner.UID == mr.GetUID() }
+	if controller := metav1.GetControllerOfNoCopy(secret); controller != nil {
+		return isMR(*controller)
+	}
+	return slices.ContainsFunc(secret.GetOwnerReferences(), isMR)
+}

@@ -1,0 +1,65 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package safety
+
+import (
+	"encoding/base64"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// The provider generates the password of each level's Bucket, and publishes whatever its Secret has.
+// The Buckets have no connection Secrets, because a sharer would keep its successor from writing one.
+
+func (s *slot) passwordSecret() string { return s.name + "-password" }
+
+// publishedPassword returns "" if the Secret is missing, or the garbage collector is about to delete it.
+func (m *model) publishedPassword(s *slot) string {
+	secret := m.Get(m.secret(s.passwordSecret()))
+	for _, owner := range secret.GetOwnerReferences() {
+		if !slices.ContainsFunc(m.seen.objects, func(o *unstructured.Unstructured) bool { return o.GetUID() == owner.UID }) {
+			return ""
+		}
+	}
+	password, err := base64.StdEncoding.DecodeString(stringAt(secret.Object, "data", "password"))
+	m.Must(err)
+	return string(password)
+}
+
+// expectPasswords also checks an orphaned database, which a later step may import.
+func (m *model) expectPasswords() {
+	m.T.Helper()
+	for _, l := range m.levels {
+		s := l.bucket
+		if !s.hasData || s.mayLoseData() {
+			s.password = ""
+		}
+		if s.password == "" {
+			continue
+		}
+		published, actual := m.publishedPassword(s), m.provider.AccountOf(s.account()).Password(s.key())
+		if published != actual {
+			m.T.Fatalf("%s has the password %q, but the provider publishes %q%s", s.name, actual, published, m.seen)
+		}
+	}
+}
+
+// savePasswords resets the password of a database after a permitted loss, as its administrator would.
+// That includes a new database, which the provider may have created from its predecessor's Secret.
+func (m *model) savePasswords() {
+	m.T.Helper()
+	for _, l := range m.levels {
+		s := l.bucket
+		if s.password != "" || !s.isDesired() {
+			continue
+		}
+		m.Eventually("the password of "+s.name, func() (bool, string) {
+			m.provider.Reconcile(m.objectsOf(s)...)
+			s.password = m.publishedPassword(s)
+			return s.password != "", m.seen.String()
+		})
+		m.provider.AccountOf(s.account()).SetPassword(s.key(), s.password)
+	}
+}
