@@ -45,7 +45,8 @@ type wholeEnv struct {
 	kept []*unstructured.Unstructured
 }
 
-// database returns a Bucket and a Login, which write the connection Secrets "db" and "reader".
+// database returns a Bucket and a Login, which write the connection Secrets "db" and "reader". The
+// provider generates the Bucket's password in the Secret "master".
 func (env *wholeEnv) database(bucketKind, loginKind schema.GroupVersionKind, prefix string) map[string]any {
 	manifest := func(kind schema.GroupVersionKind, name string, forProvider map[string]any) map[string]any {
 		secret := map[string]any{"name": name}
@@ -54,7 +55,7 @@ func (env *wholeEnv) database(bucketKind, loginKind schema.GroupVersionKind, pre
 		}
 		return env.provider.Manifest(kind, prefix+"-"+name, name, map[string]any{"forProvider": forProvider, "writeConnectionSecretToRef": secret})
 	}
-	return map[string]any{"db": manifest(bucketKind, "db", map[string]any{}), "reader": manifest(loginKind, "reader", map[string]any{"bucket": "db"})}
+	return map[string]any{"db": manifest(bucketKind, "db", buckettest.GeneratedPassword(env.Namespace, "master")), "reader": manifest(loginKind, "reader", map[string]any{"bucket": "db"})}
 }
 
 func (env *wholeEnv) app(name string, resources map[string]any) *unstructured.Unstructured {
@@ -86,7 +87,7 @@ func (env *wholeEnv) start(root *unstructured.Unstructured, kept ...*unstructure
 	for _, name := range []string{"db", "reader"} {
 		env.Eventually("a password", func() (bool, string) { return env.Field(env.secret(name), "data", "password") != nil, name })
 	}
-	for _, obj := range append(kept, env.secret("db"), env.secret("reader")) {
+	for _, obj := range append(kept, env.secret("db"), env.secret("reader"), env.secret("master")) {
 		env.Eventually("an owner", func() (bool, string) { return len(env.Get(obj).GetOwnerReferences()) > 0, obj.GetName() })
 		env.kept = append(env.kept, env.Get(obj))
 	}
@@ -260,7 +261,7 @@ func TestOrphaningAWholeXRChangesNothingUntilItCanFinish(t *testing.T) {
 	env.run("prune --all-resources --yes app/shop", 1, "needs --orphan")
 	env.run(orphanAll+"--yes apps", 1, "does not name an object")
 	env.run(orphanAll+"--yes app/shop -l a=b", 1, "none of the others")
-	env.run(orphanAll+"app/shop --dry-run", 0, `external name "db"`, "Secret/reader", "destroys 0, orphans 4, deletes 1")
+	env.run(orphanAll+"app/shop --dry-run", 0, `external name "db"`, "Secret/reader", "Secret/master", "destroys 0, orphans 5, deletes 1")
 	env.run(orphanAll+"app/shop", 1, "not a terminal")
 
 	tenant := env.tenant()
@@ -280,7 +281,7 @@ func TestOrphaningAWholeXRChangesNothingUntilItCanFinish(t *testing.T) {
 	env.Create(usage)
 	env.WaitCondition(usage, "Ready", "True", "Available")
 	env.run(orphanAll+"--yes app/shop", 1, "delete that Usage first")
-	if root := xr.New(env.Get(env.root), false); root.Paused() || root.IsDeleting() || len(env.atRisk()) != 4 {
+	if root := xr.New(env.Get(env.root), false); root.Paused() || root.IsDeleting() || len(env.atRisk()) != 5 {
 		t.Errorf("only %q are unchanged below %v", env.atRisk(), root)
 	}
 }
@@ -334,7 +335,7 @@ func TestOrphaningAWholeXRCoversItsHoldWhileItFailsOrIsPaused(t *testing.T) {
 			env.waitHeld(env.root, 2)
 			env.WaitCondition(&unstructured.Unstructured{Object: resources["db"].(map[string]any)}, "Synced", "False", "ReconcilePaused")
 			env.MergePatch(env.root, "%s", patch)
-			env.run(env.waitDenied()+" --yes", 0, "destroys 0, orphans 5, deletes 1")
+			env.run(env.waitDenied()+" --yes", 0, "destroys 0, orphans 6, deletes 1")
 			env.expectDeletedWithDataKept()
 		})
 	}

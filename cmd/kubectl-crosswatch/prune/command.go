@@ -127,6 +127,8 @@ func (c *command) run(ctx context.Context, args []string) error {
 	if err := r.printResources(text); err != nil {
 		return err
 	}
+	c.printReferrers(ctx, text, roots, r)
+	c.printKeptSecrets(ctx, text, r)
 	if c.orphan {
 		r.printInForce(text)
 	}

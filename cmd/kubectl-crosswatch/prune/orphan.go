@@ -71,7 +71,7 @@ func (c *command) printUnowned(ctx context.Context, out io.Writer, r *report) er
 
 func printKept(out io.Writer, detached, external sets.Set[string]) error {
 	w := bufio.NewWriter(out)
-	printList(w, "These objects are detached, and have no owner now:", detached)
+	printList(w, "Nothing will delete these objects, which are detached and have no owner now:", detached)
 	printList(w, "The XRs no longer manage these external resources. Their connection Secrets stay:", external)
 	return w.Flush()
 }

@@ -260,6 +260,9 @@ func (o *orphaner) keep(ctx context.Context, n *node) error {
 		if !n.isAtRisk() {
 			return nil
 		}
+		if n.parent.role == roleManaged {
+			return o.patch(ctx, "detach", n, identity.DetachSecretPatch(n.parent))
+		}
 		name := n.GetAnnotations()[v1.AnnotationCompositionResourceName]
 		return o.patch(ctx, "detach", n, identity.DetachPatch(&model.Observation{Name: name, Object: n.Unstructured}))
 	}

@@ -133,7 +133,7 @@ func (o *orphaner) readTree(ctx context.Context, root xr.ObjectID) (tree, error)
 			if child == nil || seen.Has(child.GetUID()) {
 				continue
 			}
-			if model.Owns(t[i].Unstructured, child) || len(child.GetOwnerReferences()) == 0 {
+			if t[i].includes(child) {
 				seen.Insert(child.GetUID())
 				t = append(t, o.newNode(child, t[i]))
 			}
@@ -142,14 +142,31 @@ func (o *orphaner) readTree(ctx context.Context, root xr.ObjectID) (tree, error)
 	return t, nil
 }
 
+// includes reports whether an object that the node references belongs in the tree.
+func (n *node) includes(child *unstructured.Unstructured) bool {
+	if n.role == roleManaged {
+		return keepsSecret(n.Unstructured, child)
+	}
+	return model.Owns(n.Unstructured, child) || len(child.GetOwnerReferences()) == 0
+}
+
 func childrenOf(n *node) (ids []xr.ObjectID) {
+	if n.role == roleManaged {
+		return secretsOf(n.Unstructured)
+	}
 	if n.role == roleComposite {
-		for _, ref := range model.StoredRefs(n.Unstructured) {
-			ids = append(ids, xr.ObjectID{APIVersion: ref.GVK.GroupVersion().String(), Kind: ref.GVK.Kind, Namespace: ref.Namespace, Name: ref.Name})
-		}
+		ids = resourcesOf(n.Unstructured)
 	}
 	if secret, ok := protection.ConnectionSecret(n.Unstructured); ok && n.role != roleOther {
-		ids = append(ids, xr.ObjectID{APIVersion: "v1", Kind: "Secret", Namespace: secret.Namespace, Name: secret.Name})
+		ids = append(ids, secretID(secret))
+	}
+	return ids
+}
+
+// resourcesOf returns the resources that an XR references, or the XR of a claim.
+func resourcesOf(obj *unstructured.Unstructured) (ids []xr.ObjectID) {
+	for _, ref := range model.StoredRefs(obj) {
+		ids = append(ids, xr.ObjectID{APIVersion: ref.GVK.GroupVersion().String(), Kind: ref.GVK.Kind, Namespace: ref.Namespace, Name: ref.Name})
 	}
 	return ids
 }

@@ -120,7 +120,14 @@ func platform(name string) string { return movetest.Database(name) + movetest.Lo
 
 // imported returns the templates of the managed resources that import the platform.
 func (r *recipe) imported() string {
-	return movetest.Bucket("db", r.ExternalName) + movetest.Logins("db", r.ExternalName)
+	return movetest.Generating(movetest.Bucket("db", r.ExternalName)) + movetest.Logins("db", r.ExternalName)
+}
+
+// startGenerating is Start for the recipes that orphan. The provider then owns the Secret of a password.
+func (r *recipe) startGenerating(template string) {
+	r.T.Helper()
+	r.IsGenerating = true
+	r.Start(movetest.Generating(template))
 }
 
 func archiveXRD(fields ...string) *v1.CompositeResourceDefinition {
@@ -200,22 +207,22 @@ func (r *recipe) renameResource() {
 }
 
 func (r *recipe) recoverMove() {
-	r.Start(platform("db"))
-	r.Release(platform("database"), "")
+	r.startGenerating(platform("db"))
+	r.Release(movetest.Generating(platform("database")), "")
 	r.WaitHold(r.XR)
-	r.write("composition.yaml", r.Composition(platform("db"), ""))
+	r.write("composition.yaml", r.Composition(movetest.Generating(platform("db")), ""))
 	r.next(`resource "database"`)
-	r.write("composition.yaml", r.Composition(platform("database"), movetest.Moved("db", "database")))
+	r.write("composition.yaml", r.Composition(movetest.Generating(platform("database")), movetest.Moved("db", "database")))
 	r.next()
 	r.ExpectKept("database")
 	r.waitManaged(3)
 }
 
 func (r *recipe) removeResource() {
-	r.Start(platform("db"))
+	r.startGenerating(platform("db"))
 	r.write("composition.yaml", r.Composition("", ""))
 	r.next("would be held")
-	r.next()
+	r.next("Secret/master")
 	r.waitManaged(0)
 }
 
@@ -225,7 +232,7 @@ func (r *recipe) offboard() {
 	r.Must(unstructured.SetNestedField(alice.Object, "alice", "metadata", "annotations", "gotemplating.fn.crossplane.io/composition-resource-name"))
 	manifest, err := json.MarshalIndent(alice, "", " ")
 	r.Must(err)
-	r.Start(movetest.Bucket("db", "invoices") + movetest.Logins("db", "invoices") + namedPassword() + "\n---\n" + string(manifest))
+	r.startGenerating(movetest.Bucket("db", "invoices") + movetest.Logins("db", "invoices") + namedPassword() + "\n---\n" + string(manifest))
 	r.WaitReady(alice)
 	names := strings.NewReplacer(
 		"schema.postgresql.sql.m.crossplane.io/alice", "bucket."+buckettest.BucketKind.Group+"/"+r.Bucket.GetName(),
@@ -244,7 +251,7 @@ func (r *recipe) offboard() {
 		r.Provider.Poll()
 		return r.HasField(alice, "false", "status", "atProvider", "owner")()
 	})
-	r.next("stay in force")
+	r.next("stay in force", "Secret/master")
 	r.waitManaged(0)
 	if r.Provider.LoginExists("alice") {
 		r.T.Error("Alice still has her login")
@@ -252,7 +259,7 @@ func (r *recipe) offboard() {
 }
 
 func (r *recipe) nestResource() {
-	r.Start(platform("db"))
+	r.startGenerating(platform("db"))
 	r.next(r.ExternalName)
 	nested := r.Nested(r.imported())
 	r.write("composition.yaml", r.Composition(nested("storage")+movetest.Password("db-password"), ""))
@@ -268,8 +275,8 @@ func namedPassword() string {
 func (r *recipe) renameXR() {
 	renamed := r.XR.DeepCopy()
 	renamed.SetName("store")
-	r.Start(movetest.Bucket("db", "invoices") + movetest.Logins("db", "invoices") + namedPassword())
-	r.next("Deleted App/shop")
+	r.startGenerating(movetest.Bucket("db", "invoices") + movetest.Logins("db", "invoices") + namedPassword())
+	r.next("Secret/master", "Deleted App/shop")
 	r.XR = renamed
 	r.T.Cleanup(func() { r.Delete(renamed) })
 	r.write("store.yaml", renamed)
@@ -289,13 +296,15 @@ func (r *recipe) replaceClaim() {
 		buckettest.BucketKind.Group, buckettest.ClusterBucketKind.Group, buckettest.LoginKind.Group, buckettest.ClusterLoginKind.Group,
 		"metadata: {", fmt.Sprintf("metadata: {namespace: %s, labels: {%s: %s}, ", r.SecretNamespace, buckettest.LabelTest, r.Namespace),
 		"writeConnectionSecretToRef: {", "writeConnectionSecretToRef: {namespace: "+r.SecretNamespace+", ",
-	).Replace(movetest.Bucket("db", "") + movetest.Logins("db", "") + namedPassword())
+		"passwordSecretRef: {", "passwordSecretRef: {namespace: "+r.SecretNamespace+", ",
+	).Replace(movetest.Generating(movetest.Bucket("db", "")) + movetest.Logins("db", "") + namedPassword())
+	r.IsGenerating = true
 	c := r.Composition(legacy, "")
 	c.Name, c.Spec.CompositeTypeRef.Kind = "stores", "XStore"
 	r.Create(c)
 	r.CreateXR(guideStore, "shop", r.ParseYAML("compositionRef: {name: stores}"))
 	r.Fill()
-	r.next(r.ExternalName, "Secret/password", "Deleted Store/shop")
+	r.next(r.ExternalName, "Secret/password", "Secret/master", "Deleted Store/shop")
 	r.next()
 	r.Create(r.Composition(r.imported(), ""))
 	r.T.Cleanup(func() { r.Delete(r.XR) })
