@@ -350,14 +350,15 @@ func (p *Publisher) duePublications(ctx context.Context, aggregates []string, xr
 	}
 
 	desired := make([]publication, 0, len(due)+1)
+	// The aggregates go first, because a takeover waits for them, and each write can be slow.
+	for _, name := range aggregates {
+		desired = append(desired, publication{name: name, status: clusterStatusOf(v, p.operator)})
+	}
 	for i, xrd := range seen {
 		if p.isDue(xrd.Name) {
 			owner := metav1.NewControllerRef(xrd, v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition))
 			desired = append(desired, publication{name: xrd.Name, owner: owner, status: statusOf(v.xrds[i], v.byKind)})
 		}
-	}
-	for _, name := range aggregates {
-		desired = append(desired, publication{name: name, status: clusterStatusOf(v, p.operator)})
 	}
 	return desired, nil
 }

@@ -61,6 +61,8 @@ type publisherTest struct {
 	clock  *testclock.FakeClock
 	// writes counts applies by object name, excluding the apply that creates the object.
 	writes map[string]int
+	// order has the name of each object whose status was written.
+	order []string
 	// injected holds errors by object name. An error fails the next status write, or every delete.
 	injected map[string]error
 	// deletes counts the attempts to delete an object.
@@ -117,6 +119,7 @@ func (p *publisherTest) apply(ctx context.Context, c client.WithWatch, obj runti
 func (p *publisherTest) applyStatus(ctx context.Context, c client.Client, sub string, obj runtime.ApplyConfiguration, opts ...client.SubResourceApplyOption) error {
 	name := nameOf(obj)
 	p.writes[name]++
+	p.order = append(p.order, name)
 	if err := p.injected[name]; err != nil {
 		delete(p.injected, name)
 		return err
@@ -196,6 +199,14 @@ func TestPublish(t *testing.T) {
 	}
 	if got := p.all()["broken.example.org"].Status.Conditions[0].Message; !strings.Contains(got, "there is no schema") {
 		t.Errorf("want the invalid XRD's error, got %q", got)
+	}
+}
+
+func TestClusterStatusIsPublishedFirst(t *testing.T) {
+	p := newPublisherTest(t, establishedXRD("apps.example.org"), establishedXRD(roomsXRD))
+	p.publish()
+	if want := []string{"cluster", "apps.example.org", roomsXRD}; !slices.Equal(p.order, want) {
+		t.Errorf("got the writes %q, want %q", p.order, want)
 	}
 }
 

@@ -20,11 +20,11 @@ func shardObjectName(name shard.Name) string { return v1alpha1.NamePrefixShard +
 // aggregateNames returns the objects other than those of XRDs that this shard publishes.
 func aggregateNames(t shard.Topology) []string {
 	var names []string
-	if t.IsSharded() && t.Has(t.Self) {
-		names = append(names, shardObjectName(t.Self))
-	}
 	if t.Self == shard.Default {
 		names = append(names, v1alpha1.NameCluster)
+	}
+	if t.IsSharded() && t.Has(t.Self) {
+		names = append(names, shardObjectName(t.Self))
 	}
 	return names
 }
