@@ -31,7 +31,7 @@ type command struct {
 // NewCommand returns the check command.
 func NewCommand(o *cli.Options) *cobra.Command { return ForTakeover(o, nil) }
 
-// ForTakeover is like NewCommand, but prints the number of notes instead of their text. It does not
+// ForTakeover is like NewCommand, but leaves out the notes and the number of XRs. It does not
 // report the settings that successor, the operator's future pod, already has.
 func ForTakeover(o *cli.Options, successor *corev1.PodSpec) *cobra.Command {
 	c := &command{Options: o, preflight: preflight.Options{Successor: successor}}
@@ -108,7 +108,7 @@ func (c *command) run(ctx context.Context) error {
 	}
 	failsOnWarnings := c.strict && report.Count(preflight.Warning) > 0
 	if report.Count(preflight.Blocker) > 0 || failsOnWarnings {
-		return &cli.ExitError{Code: cli.ExitDifferences}
+		return &cli.ExitError{Code: cli.ExitDifferences, Ignore: report.Refusing()}
 	}
 	if report.Inconclusive() {
 		return errors.New("the check is incomplete: resolve the findings marked incomplete, or pass --ignore=incomplete")

@@ -210,8 +210,14 @@ func TestTakeoverOmitsNotesButNoFindingAboutData(t *testing.T) {
 	if err != nil || strings.Count(out, "\n") > 10 || !strings.Contains(out, "- Provider storage") {
 		t.Errorf("got error %v, want at most 10 lines that name the unprotected provider:\n%s", err, out)
 	}
+	if !strings.Contains(out, "Blockers: 0, warnings: 0, ignored: 0\n") || strings.Contains(out, "XRs checked") {
+		t.Errorf("want no count of XRs or of findings that are left out:\n%s", out)
+	}
 	out, err = output("healthy", "custom-binding", "protected-data")
-	for _, want := range []string{"BLOCKER", "WARNING", "have protected data"} {
+	if exit, ok := errors.AsType[*cli.ExitError](err); !ok || !slices.Equal(exit.Ignore, []string{"rbac"}) {
+		t.Errorf("got error %#v, want one that names the check rbac", err)
+	}
+	for _, want := range []string{"BLOCKER", "WARNING [role-bindings]", "WARNING [protection] These XRs and claims have protected data"} {
 		if err == nil || !strings.Contains(out, want) {
 			t.Errorf("got error %v, want a refusal and %q in:\n%s", err, want, out)
 		}
@@ -228,5 +234,18 @@ func TestCheckListsTheDeletionsThatWillNeedAConfirmation(t *testing.T) {
 		return f.Check == "protection" && strings.Contains(f.Fix, "exempt") && slices.Equal(f.Objects, want)
 	}) {
 		t.Errorf("got the findings %v, want one with an exemption for %q", report.Findings, want)
+	}
+}
+
+func TestCheckReportsTheXRsThatWouldBlockARollback(t *testing.T) {
+	report, err := preflight.Run(t.Context(), &rest.Config{Host: fixture{files: []string{"healthy", "unsynced"}}.serve(t)}, preflight.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"App shop/failing", "App shop/no-status"}
+	if !slices.ContainsFunc(report.Findings, func(f preflight.Finding) bool {
+		return f.Severity == preflight.Warning && strings.Contains(f.Message, "blocks a rollback") && slices.Equal(f.Objects, want)
+	}) {
+		t.Errorf("got the findings %v, want a warning about a rollback for %q", report.Findings, want)
 	}
 }

@@ -30,19 +30,25 @@ func (c *command) printReport(r *preflight.Report) error {
 		return cli.PrintStructured(c.Out, c.output, r)
 	}
 	var b strings.Builder
-	notes := 0
+	isTakeover := c.preflight.Successor != nil
+	hasNotes := false
 	for _, f := range r.Findings {
-		if c.preflight.Successor != nil && f.IsNote() {
-			notes++
+		if isTakeover && f.IsNote() {
+			hasNotes = true
 			continue
 		}
 		c.printFinding(&b, f)
 	}
-	fmt.Fprintf(&b, "Crossplane: %s, namespace: %s, XRs checked: %d\n", cmp.Or(r.CrossplaneVersion, "unknown"), cmp.Or(r.CrossplaneNamespace, "unknown"), r.XRs)
-	fmt.Fprintf(&b, "Blockers: %d, warnings: %d, unknown: %d, info: %d, ignored: %d\n",
-		r.Count(preflight.Blocker), r.Count(preflight.Warning), r.Count(preflight.Unknown), r.Count(preflight.Info), r.Ignored)
-	if notes > 0 {
-		fmt.Fprintf(&b, "Notes that are not shown: %d. To read them, run: kubectl crosswatch check\n", notes)
+	engine := fmt.Sprintf("Crossplane: %s, namespace: %s", cmp.Or(r.CrossplaneVersion, "unknown"), cmp.Or(r.CrossplaneNamespace, "unknown"))
+	counts := fmt.Sprintf("Blockers: %d, warnings: %d", r.Count(preflight.Blocker), r.Count(preflight.Warning))
+	// A takeover counts only what it prints, and leaves the XRs to the rehearsal, which adds claims.
+	if !isTakeover {
+		engine += fmt.Sprintf(", XRs checked: %d", r.XRs)
+		counts += fmt.Sprintf(", could not be checked: %d, info: %d", r.Count(preflight.Unknown), r.Count(preflight.Info))
+	}
+	fmt.Fprintf(&b, "%s\n%s, ignored: %d\n", engine, counts, r.Ignored)
+	if hasNotes {
+		b.WriteString("To read about differences that need no decision now, run: kubectl crosswatch check\n")
 	}
 	if !r.Complete {
 		b.WriteString("Some checks were skipped, so blockers may be missing.\n")

@@ -34,6 +34,8 @@ type ExitError struct {
 	Code int
 	// Err is printed to standard error unless it is nil.
 	Err error
+	// Ignore has the values of the command's --ignore flag that would accept its findings.
+	Ignore []string
 }
 
 func (e *ExitError) Error() string {

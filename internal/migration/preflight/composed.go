@@ -84,8 +84,7 @@ func (c *checker) inspectComposedObject(u *unstructured.Unstructured, parent *co
 	}
 }
 
-// reportProtectedData reports an XR that has protected data, and the XRs and claims above it. The
-// severity is Info, because users cannot create a ProtectionPolicy before the migration.
+// reportProtectedData reports an XR that has protected data, and the XRs and claims above it.
 func (c *checker) reportProtectedData(x *composite, seen sets.Set[*composite]) {
 	if x == nil || seen.Has(x) {
 		return
@@ -93,7 +92,7 @@ func (c *checker) reportProtectedData(x *composite, seen sets.Set[*composite]) {
 	seen.Insert(x)
 	if !x.confirmed {
 		for _, object := range []string{x.object, x.claim} {
-			c.add(Info, checkProtection, object,
+			c.add(Warning, checkProtection, object,
 				"These XRs and claims have protected data, so Crosswatch denies their deletion, and that of their namespaces, until it is confirmed. "+
 					"It also denies a controller that deletes them directly, such as a GitOps tool, but not the garbage collector.",
 				"Annotate those that automation must delete with "+v1alpha1.AnnotationAllowDeletion+"=true. For preview environments, "+

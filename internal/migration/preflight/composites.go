@@ -79,9 +79,12 @@ func (c *checker) inspectComposites(ctx context.Context) {
 
 func (c *checker) inspectComposite(x xr.XR) {
 	object := describe(x.Unstructured)
-	if conditionStatus(x.Unstructured, "Synced") == "False" && !x.Paused() {
-		c.add(Warning, checkComposites, object, "These XRs are not synced. Crosswatch continues past a resource that fails, so it may apply changes that are pending.",
-			"Resolve the errors first, or annotate the XRs with crossplane.io/paused=true.")
+	// An XR has no conditions if its schema rejects the status, such as for a missing required field.
+	if conditionStatus(x.Unstructured, "Synced") != "True" && !x.Paused() {
+		c.add(Warning, checkComposites, object,
+			"These XRs are not synced. Crosswatch continues past a resource that fails, so it may apply changes that are pending. "+
+				"An XR that is not synced blocks a rollback unless it is paused or has no resources.",
+			"Resolve the errors in their conditions or events first, or annotate the XRs with crossplane.io/paused=true.")
 	}
 	for _, reserved := range []string{"DeletionsHeld", "ClaimMissing"} {
 		if conditionStatus(x.Unstructured, reserved) != "" {

@@ -120,6 +120,17 @@ func (r *Report) Inconclusive() bool {
 	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Check == checkIncomplete })
 }
 
+// Refusing returns the sorted names of the checks that have a blocker or are incomplete.
+func (r *Report) Refusing() []string {
+	names := sets.New[string]()
+	for _, f := range r.Findings {
+		if f.Severity == Blocker || f.Check == checkIncomplete {
+			names.Insert(string(f.Check))
+		}
+	}
+	return sets.List(names)
+}
+
 // findings groups objects by problem, so that a problem of many XRs is reported once.
 type findings map[Problem]sets.Set[string]
 

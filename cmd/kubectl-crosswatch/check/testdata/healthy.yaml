@@ -128,6 +128,7 @@ metadata: {name: art, namespace: shop}
 spec:
   crossplane:
     compositionRef: {name: apps}
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
 ---
 apiVersion: shop.example.org/v1
 kind: App
@@ -139,6 +140,7 @@ spec:
     - {apiVersion: networking.k8s.io/v1, kind: Ingress, name: books}
     - {apiVersion: storage.example.org/v1, kind: Bucket, name: books}
     - {apiVersion: v1, kind: Secret, name: books}
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress

@@ -147,6 +147,7 @@ spec:
     compositionRef: {name: apps}
     compositionUpdatePolicy: Manual
     compositionRevisionRef: {name: shared-1}
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
 ---
 apiVersion: shop.example.org/v1
 kind: App

@@ -3,16 +3,19 @@ apiVersion: shop.example.org/v1
 kind: App
 metadata: {name: top, namespace: shop}
 spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: shop.example.org/v1, kind: App, name: confirmed}]}}
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
 ---
 apiVersion: shop.example.org/v1
 kind: App
 metadata: {name: confirmed, namespace: shop, annotations: {crosswatch.io/allow-deletion: "true"}}
 spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: shop.example.org/v1, kind: App, name: nested}]}}
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
 ---
 apiVersion: shop.example.org/v1
 kind: App
 metadata: {name: nested, namespace: shop}
 spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: storage.example.org/v1, kind: Bucket, name: nested}]}}
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
 ---
 apiVersion: storage.example.org/v1
 kind: Bucket
@@ -23,6 +26,7 @@ apiVersion: shop.example.org/v1
 kind: App
 metadata: {name: orphaning, namespace: shop}
 spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: storage.example.org/v1, kind: Bucket, name: orphaning}]}}
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
 ---
 apiVersion: storage.example.org/v1
 kind: Bucket
@@ -44,6 +48,7 @@ metadata: {name: files-x1}
 spec:
   claimRef: {apiVersion: shop.example.org/v1, kind: Store, namespace: shop, name: files}
   resourceRefs: [{apiVersion: storage.example.org/v1, kind: Bucket, namespace: shop, name: files}]
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
 ---
 apiVersion: storage.example.org/v1
 kind: Bucket
@@ -54,3 +59,4 @@ apiVersion: shop.example.org/v1
 kind: App
 metadata: {name: claiming, namespace: shop}
 spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: shop.example.org/v1, kind: Store, name: files}]}}
+status: {conditions: [{type: Synced, status: "True", reason: ReconcileSuccess, lastTransitionTime: "2026-01-01T00:00:00Z"}]}
