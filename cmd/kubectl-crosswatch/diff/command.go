@@ -96,7 +96,7 @@ func (c *command) validate(args []string) error {
 
 // run prints a verdict even if the source fails, so that a comment on a pull request is never empty.
 func (c *command) run(ctx context.Context, source Source) error {
-	r := newReport(c.collect(ctx, source))
+	r := newReport(c.collect(ctx, source, c.printCount))
 	r.Verdict = r.verdicts()
 	if len(c.files) > 0 && len(c.base) == 0 {
 		r.Notes = append(r.Notes, "removed manifests were not considered: pass --base")

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -303,4 +304,28 @@ func TestAChangeToAnUnlistedKustomizationIsIncomplete(t *testing.T) {
 			t.Errorf("%s: got %+v, want incomplete=%t", args, found, want)
 		}
 	}
+}
+
+func TestRehearsalNamesWhatToIgnoreAndCountsOnce(t *testing.T) {
+	var result preview.Result
+	must(t, yaml.Unmarshal([]byte(`xrs:
+- {xr: {kind: XStore, name: changed}, changes: [{type: added, name: a}]}
+- {xr: {kind: App, namespace: shop, name: failing}, error: denied}
+- {xr: {kind: App, namespace: shop, name: accepted}, error: denied}
+- {xr: {kind: App, namespace: shop, name: same}}`), &result))
+	streams, _, out, errOut := genericiooptions.NewTestIOStreams()
+	p := &Printer{Options: cli.NewOptions(streams), Accepted: []string{"App/shop/accepted"}, output: "diff"}
+	source := func(_ context.Context, progress preview.Progress) (preview.Result, error) {
+		progress("Previewed", 3, 3)
+		return preview.Result{XRs: slices.Clone(result.XRs)}, nil
+	}
+	exit, ok := errors.AsType[*cli.ExitError](p.Rehearse(t.Context(), source))
+	if want := []string{"App/shop/failing", "XStore/changed"}; !ok || !slices.Equal(exit.Ignore, want) {
+		t.Fatalf("got the error %#v, want one that names %q", exit, want)
+	}
+	if strings.Contains(errOut.String(), "3") || !strings.Contains(out.String(), "XRs and claims: 1 changed, 1 unchanged, 2 failed") {
+		t.Errorf("want a count only in the summary:\n%s%s", errOut, out)
+	}
+	p.Accepted = append(p.Accepted, exit.Ignore...)
+	must(t, p.Rehearse(t.Context(), source))
 }

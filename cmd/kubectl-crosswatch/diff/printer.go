@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/printers"
 
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
@@ -47,7 +48,8 @@ func (p *Printer) AddFlags(cmd *cobra.Command, timeout time.Duration) {
 // Rehearse prints the result of the source without a verdict, because a takeover should change
 // nothing at all. It returns a *cli.ExitError for any change or problem.
 func (p *Printer) Rehearse(ctx context.Context, source Source) error {
-	result, failure := p.collect(ctx, source)
+	// The progress counts root XRs and claims, so its numbers would contradict the summary.
+	result, failure := p.collect(ctx, source, p.printPercentage)
 	if err := p.print(newReport(result, failure)); err != nil {
 		return err
 	}
@@ -56,21 +58,36 @@ func (p *Printer) Rehearse(ctx context.Context, source Source) error {
 	case failure != nil:
 		return &cli.ExitError{Code: cli.ExitFailure, Err: failure}
 	case len(r.Errors) > 0:
-		return &cli.ExitError{Code: cli.ExitFailure, Err: errors.New("some XRs would fail or could not be previewed")}
+		return &cli.ExitError{Code: cli.ExitFailure, Err: errors.New("some XRs would fail or could not be previewed"), Ignore: r.affected()}
 	case len(r.changes()) > 0:
-		return &cli.ExitError{Code: cli.ExitDifferences}
+		return &cli.ExitError{Code: cli.ExitDifferences, Ignore: r.affected()}
 	}
 	return nil
 }
 
+// affected returns the XRs and claims that would change or fail, as sorted values for Accepted.
+func (r *report) affected() (names []string) {
+	for _, x := range r.XRs {
+		if x.Status != statusUnchanged {
+			names = append(names, acceptedName(x.XR))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+func acceptedName(ref queryv1alpha1.ObjectReference) string {
+	return path.Join(ref.Kind, ref.Namespace, ref.Name)
+}
+
 // collect runs the source within the timeout, and hides the ignored fields.
-func (p *Printer) collect(ctx context.Context, source Source) (preview.Result, error) {
+func (p *Printer) collect(ctx context.Context, source Source, progress preview.Progress) (preview.Result, error) {
 	if p.timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, p.timeout)
 		defer cancel()
 	}
-	result, err := p.runWithProgress(ctx, source)
+	result, err := p.runWithProgress(ctx, source, progress)
 	switch {
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		err = fmt.Errorf("the preview did not finish within %s: raise --timeout", p.timeout)
@@ -96,24 +113,34 @@ func (p *Printer) print(r *report) error {
 
 func (p *Printer) accepts(x preview.XRDiff) bool {
 	return slices.ContainsFunc(p.Accepted, func(pattern string) bool {
-		matches, _ := path.Match(pattern, path.Join(x.XR.Kind, x.XR.Namespace, x.XR.Name)) // A malformed pattern accepts nothing.
+		matches, _ := path.Match(pattern, acceptedName(x.XR)) // A malformed pattern accepts nothing.
 		return matches
 	})
 }
 
-func (p *Printer) runWithProgress(ctx context.Context, source Source) (preview.Result, error) {
+func (p *Printer) runWithProgress(ctx context.Context, source Source, progress preview.Progress) (preview.Result, error) {
 	if printers.IsTerminal(p.ErrOut) {
 		fmt.Fprint(p.ErrOut, "Previewing...")
 		defer fmt.Fprint(p.ErrOut, eraseLine)
 	}
-	return source(ctx, p.printProgress)
+	return source(ctx, progress)
+}
+
+func (p *Printer) printCount(action string, done, total int) {
+	p.printProgress(fmt.Sprintf("%s %d of %d XRs", action, done, total))
+}
+
+func (p *Printer) printPercentage(action string, done, total int) {
+	if total > 0 {
+		p.printProgress(fmt.Sprintf("%s %d%% of the XRs and claims", action, 100*done/total))
+	}
 }
 
 // printProgress overwrites the previous line on a terminal.
-func (p *Printer) printProgress(action string, done, total int) {
-	format := "%s %d of %d XRs\n"
+func (p *Printer) printProgress(line string) {
 	if printers.IsTerminal(p.ErrOut) {
-		format = eraseLine + "%s %d of %d XRs"
+		fmt.Fprint(p.ErrOut, eraseLine+line)
+		return
 	}
-	fmt.Fprintf(p.ErrOut, format, action, done, total)
+	fmt.Fprintln(p.ErrOut, line)
 }

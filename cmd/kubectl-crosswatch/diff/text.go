@@ -65,8 +65,12 @@ func printSummary(w io.Writer, r *report) {
 	if r.isIncomplete() {
 		title = "Incomplete summary"
 	}
-	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. XRs: %d changed, %d unchanged, %d failed.\n", title,
-		r.Summary.Removed, r.Summary.Added, r.Summary.Modified, count[statusChanged], count[statusUnchanged], count[statusError])
+	noun := "XRs"
+	if len(r.Verdict) == 0 { // A rehearsal previews every claim, which check does not count.
+		noun = "XRs and claims"
+	}
+	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. %s: %d changed, %d unchanged, %d failed.\n", title,
+		r.Summary.Removed, r.Summary.Added, r.Summary.Modified, noun, count[statusChanged], count[statusUnchanged], count[statusError])
 	if s := r.Summary; s.Removed > 0 {
 		fmt.Fprintf(w, "Of the removed objects: %d destroyed, %d orphaned, %d would be held, %d other.\n",
 			s.Destroyed, s.Orphaned, s.Held, s.Removed-s.Destroyed-s.Orphaned-s.Held)
@@ -78,7 +82,7 @@ func printSummary(w io.Writer, r *report) {
 		fmt.Fprintf(w, "Of the modified objects: %d would lose values or variables, which may destroy data.\n", n)
 	}
 	if n := count[statusUnknown]; n > 0 {
-		fmt.Fprintf(w, "Cannot preview %d of %d XRs.\n", n, len(r.XRs))
+		fmt.Fprintf(w, "Cannot preview %d of %d %s.\n", n, len(r.XRs), noun)
 	}
 	for _, note := range r.Notes {
 		fmt.Fprintf(w, "Note: %s.\n", note)

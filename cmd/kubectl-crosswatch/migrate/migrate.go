@@ -204,12 +204,12 @@ func (c *command) check(ctx context.Context, namespace string, operator *corev1.
 	where := "--crossplane-namespace=" + namespace
 	fmt.Fprintln(c.Out, "Checking the cluster.")
 	if err := runCommand(ctx, check.ForTakeover(c.Options, operator), where, "--ignore="+strings.Join(ignore, ",")); err != nil {
-		return fmt.Errorf("the check did not pass (%w): resolve its blockers, or accept them with --ignore=CHECK", err)
+		return refusal("check", err)
 	}
 	fmt.Fprintln(c.Out, "Rehearsing the takeover.")
 	cmd := rehearse.ForTakeover(c.Options)
 	if err := runCommand(ctx, cmd, append(sharedArgs(cmd, operatorArgs), where, "--ignore="+strings.Join(objects, ","))...); err != nil {
-		return fmt.Errorf("the rehearsal did not pass (%w): resolve its failures and changes, or accept those of an XR with --ignore=KIND/NAMESPACE/NAME", err)
+		return refusal("rehearsal", err)
 	}
 	return nil
 }
@@ -228,14 +228,19 @@ func sharedArgs(cmd *cobra.Command, args []string) (shared []string) {
 	return shared
 }
 
-// runCommand runs a subcommand. The error omits its exit code, because migrate gives the same codes
-// other meanings.
 func runCommand(ctx context.Context, cmd *cobra.Command, args ...string) error {
 	cmd.SilenceErrors = true
 	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
-	if err := cmd.ExecuteContext(ctx); err != nil {
-		return errors.New(err.Error())
+	return cmd.ExecuteContext(ctx)
+}
+
+// refusal returns the error for a failed subcommand, with the flags that accept its findings. It does
+// not wrap err, because migrate gives the same exit codes other meanings.
+func refusal(name string, err error) error {
+	exit, ok := errors.AsType[*cli.ExitError](err)
+	if !ok || len(exit.Ignore) == 0 {
+		return fmt.Errorf("the %s did not pass: %s", name, err.Error())
 	}
-	return nil
+	return fmt.Errorf("the %s did not pass: resolve its findings, or accept them by adding: --ignore=%s", name, strings.Join(exit.Ignore, " --ignore="))
 }

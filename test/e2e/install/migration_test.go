@@ -203,7 +203,7 @@ func TestMigrationsReportProblems(t *testing.T) {
 	c.kubectl("annotate", "-n", crossplaneNamespace, "deployment/crossplane", "argocd.argoproj.io/tracking-id=crossplane")
 	c.kubectl("set", "image", "-n", crossplaneNamespace, "deployment/crossplane", "main=example.org/crossplane:v2.2.0")
 	expect(command("--yes"), "needs Crossplane 2.3 or later", "crossplane")
-	expect(command("--yes"), "--ignore=CHECK\nexit 1", "crossplane")
+	expect(command("--yes"), "--ignore=versions\nexit 1", "crossplane")
 	expect(command("--yes", "--ignore=versions,rehearsal"), `unknown check "rehearsal"`, "crossplane")
 	const ignore = "--ignore=versions,*/*,*/*/*"
 	expect(command(ignore), "Rehearsing the takeover", "crossplane")

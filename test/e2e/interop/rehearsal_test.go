@@ -84,8 +84,8 @@ func TestRehearsal(t *testing.T) {
 		must(t, rehearsal.VerifyAudit(audit))
 	})
 
-	waitForOutput(t, "! "+takeoverCommand, "the check did not pass")
-	waitForOutput(t, "! "+takeoverCommand+" --ignore=rbac,cross-namespace-secrets", "the rehearsal did not pass")
+	waitForOutput(t, "! "+takeoverCommand, "the check did not pass.* --ignore=rbac")
+	waitForOutput(t, "! "+takeoverCommand+" --ignore=rbac,cross-namespace-secrets", "the rehearsal did not pass.* --ignore=App/"+ns+"/spy")
 	run(t, takeoverCommand+" --ignore='rbac,cross-namespace-secrets,*/*,*/*/*' && exit 1 || test $? = 3")
 	waitForOutput(t, script(`kubectl get -n RUN XRS -o jsonpath='{range .items[*]}{.metadata.name}={.status.conditions[?(@.type=="Synced")].reason}{"\n"}{end}' |
 		grep =ReconcileError`), `^limited=\w+\nspy=\w+$`)

@@ -244,7 +244,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.labelAsClaimController("xdatabase/orders-xr", protectionv1beta1.LabelInUse)
 	c.kubectl("annotate", "-n", "shop", "database/orders", "xdatabase/orders-xr", "argocd.argoproj.io/sync-wave=1")
 	const protected = `Becomes protected: resource "data" (PersistentVolumeClaim) of Composition "apps"` + "\n  App/steady (shop)\n\n"
-	if out := c.rehearse(cli.ExitOK, ""); out != protected+"Summary: 0 removed, 0 added, 0 modified. XRs: 0 changed, 13 unchanged, 0 failed.\n" {
+	if out := c.rehearse(cli.ExitOK, ""); out != protected+"Summary: 0 removed, 0 added, 0 modified. XRs and claims: 0 changed, 13 unchanged, 0 failed.\n" {
 		t.Errorf("got output for a cluster that a takeover leaves alone:\n%s", out)
 	}
 	if out := c.rehearse(cli.ExitFailure, "", "--as=guest"); !strings.Contains(out, "You are not allowed to read") {
