@@ -12,17 +12,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -81,7 +77,7 @@ func (m *migration) ranOperations() bool {
 }
 
 func (m *migration) recordStep() Step {
-	return step("Record the identity, revision and health of all objects", func(ctx context.Context) (err error) {
+	return step("Record the identity, revision and health of all objects", func(ctx context.Context) error {
 		earlier := m.record.Inventory
 		m.record = record{
 			Namespace: m.namespace, To: m.to.name, Release: m.sourceRelease(), TargetRelease: m.target.Name,
@@ -90,7 +86,8 @@ func (m *migration) recordStep() Step {
 		for _, d := range m.from.deployments {
 			m.record.Replicas[d.Name] = ptr.Deref(d.Spec.Replicas, 1)
 		}
-		if m.record.Inventory, err = m.takeInventory(ctx); err != nil {
+		m.record.Inventory = inventory{}
+		if err := m.eachRecorded(ctx, m.record.Inventory.add); err != nil {
 			return err
 		}
 		// Keep the entries of an unfinished migration, so that the comparison also reports its
@@ -123,18 +120,18 @@ func (m *migration) deleteRecord(ctx context.Context) error {
 	return client.IgnoreNotFound(m.api.Delete(ctx, recordObject()))
 }
 
-// takeInventory omits package revisions, which Crossplane replaces if it would have named them differently.
-func (m *migration) takeInventory(ctx context.Context) (inventory, error) {
+// eachRecorded visits the objects that belong in an inventory. It omits package revisions, which
+// Crossplane replaces if it would have named them differently.
+func (m *migration) eachRecorded(ctx context.Context, add func(*unstructured.Unstructured)) error {
 	kinds, err := m.inCategories(ctx, "pkg", "claim", "composite", "managed")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	kinds = append(kinds, definitions, selection{apiVersion: "v1", kinds: "Secret", names: caSecret})
-	all := inventory{}
 	composed := sets.New[selection]()
 	visit := func(u *unstructured.Unstructured) error {
 		if u.GetDeletionTimestamp() == nil {
-			all[describe(u)] = propertiesOf(u)
+			add(u)
 		}
 		for _, ref := range slices.Concat(items(u.Object, "spec.resourceRefs"), items(u.Object, "spec.crossplane.resourceRefs")) {
 			if s := (selection{apiVersion: text(ref, "apiVersion"), kinds: text(ref, "kind"), everywhere: true}); s.apiVersion != "" && !slices.Contains(kinds, s) {
@@ -145,9 +142,19 @@ func (m *migration) takeInventory(ctx context.Context) (inventory, error) {
 		return nil
 	}
 	if err := m.each(ctx, visit, kinds...); err != nil {
-		return nil, err
+		return err
 	}
-	return all, m.each(ctx, visit, composed.UnsortedList()...)
+	return m.each(ctx, visit, composed.UnsortedList()...)
+}
+
+func (inv inventory) add(u *unstructured.Unstructured) { inv[describe(u)] = propertiesOf(u) }
+
+// recordedConditions returns the types of the conditions that both engines set on the object.
+func recordedConditions(u *unstructured.Unstructured) []string {
+	if u.GetAPIVersion() == packageAPI {
+		return []string{"Installed", "Healthy"}
+	}
+	return []string{"Established", "Offered", "Synced", "Ready"}
 }
 
 func propertiesOf(u *unstructured.Unstructured) map[string]string {
@@ -160,12 +167,7 @@ func propertiesOf(u *unstructured.Unstructured) map[string]string {
 		certificate, _, _ := unstructured.NestedString(u.Object, "data", corev1.TLSCertKey)
 		properties["certificate"] = fmt.Sprintf("%x", sha256.Sum256([]byte(certificate)))
 	}
-	conditions := []string{"Established", "Offered", "Synced", "Ready"}
-	// Only packages have a Healthy condition under both engines.
-	if u.GetAPIVersion() == packageAPI {
-		conditions = []string{"Installed", "Healthy"}
-	}
-	for _, name := range conditions {
+	for _, name := range recordedConditions(u) {
 		if condition(u, name)["status"] == "True" {
 			properties[name] = "True"
 		}
@@ -175,14 +177,14 @@ func propertiesOf(u *unstructured.Unstructured) map[string]string {
 }
 
 // changes returns the changes of identity, and the conditions that are no longer true.
-func (before inventory) changes(after inventory) (identity, health []string) {
-	for _, object := range slices.Sorted(maps.Keys(before)) {
+func (inv inventory) changes(after inventory) (identity, health []string) {
+	for _, object := range slices.Sorted(maps.Keys(inv)) {
 		if after[object] == nil {
 			identity = append(identity, object+" is deleted or no longer composed")
 			continue
 		}
-		for _, name := range slices.Sorted(maps.Keys(before[object])) {
-			was := before[object][name]
+		for _, name := range slices.Sorted(maps.Keys(inv[object])) {
+			was := inv[object][name]
 			is := after[object][name]
 			switch was {
 			case is:
@@ -197,40 +199,55 @@ func (before inventory) changes(after inventory) (identity, health []string) {
 	return identity, health
 }
 
-// subjectOf returns the kind, name and UID of the object whose description starts a change.
-func (before inventory) subjectOf(change string) *unstructured.Unstructured {
-	words := strings.Fields(change)
-	namespace, name := path.Split(words[1])
-	u := &unstructured.Unstructured{}
-	u.SetGroupVersionKind(schema.ParseGroupKind(words[0]).WithVersion(""))
-	u.SetNamespace(strings.TrimSuffix(namespace, "/"))
-	u.SetName(name)
-	u.SetUID(types.UID(before[describe(u)]["UID"]))
-	return u
+// checkRecovered returns a pendingError if the object has lost a condition and is not paused.
+func (inv inventory) checkRecovered(u *unstructured.Unstructured) error {
+	for _, name := range recordedConditions(u) {
+		if inv[describe(u)][name] == "True" && condition(u, name)["status"] != "True" && !isPaused(u) {
+			return &pendingError{message: describe(u) + " is no longer " + name, object: u}
+		}
+	}
+	return nil
 }
 
 // compare ends the migration. It gives conditions time to recover, but reports a lost object at once.
+// If it fails with another error than ErrDifferences, it keeps the record for the next run.
 func (m *migration) compare(ctx context.Context) error {
 	var identity, health []string
+	var readErr error
 	deadline := time.Now().Add(settlingTime)
 	err := m.await(ctx, func(ctx context.Context) error {
-		after, err := m.takeInventory(ctx)
-		if err != nil {
-			return err
-		}
+		after := inventory{}
+		var pending error
+		readErr = m.eachRecorded(ctx, func(u *unstructured.Unstructured) {
+			after.add(u)
+			if pending == nil {
+				pending = m.record.Inventory.checkRecovered(u)
+			}
+		})
 		identity, health = m.record.Inventory.changes(after)
-		if len(identity) == 0 && len(health) > 0 && time.Now().Before(deadline) {
-			return &pendingError{message: health[0], object: m.record.Inventory.subjectOf(health[0])}
+		switch {
+		case time.Now().After(deadline):
+			return nil
+		case readErr != nil: // A provider's conversion webhook may be restarting.
+			return readErr
+		case len(identity) > 0:
+			return nil
 		}
-		return nil
+		return pending
 	})
 	if err != nil {
 		return err
+	}
+	if readErr != nil {
+		return readErr
 	}
 	changes := slices.Concat(identity, health)
 	m.printf("  Objects: %d, changes: %d", len(m.record.Inventory), len(changes))
 	for _, change := range changes {
 		m.printf("  %s", change)
+	}
+	if err := m.reportXRs(ctx); err != nil {
+		return err
 	}
 	if err := m.deleteRecord(ctx); err != nil || len(changes) == 0 {
 		return err

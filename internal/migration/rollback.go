@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -22,6 +23,7 @@ import (
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/migration/handback"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
@@ -369,7 +371,7 @@ func (r *rollback) inspect(ctx context.Context, operatorRuns bool) error {
 	plan, err := handback.Inspect(ctx, r.clients, r.handbackOptions())
 	r.show(plan)
 	if err == nil && len(plan.Blockers()) > 0 {
-		return handback.ErrBlocked
+		return plan.Refusal()
 	}
 	if err == nil && !operatorRuns && r.needsOperator(plan) {
 		return errNeedsOperator
@@ -378,7 +380,8 @@ func (r *rollback) inspect(ctx context.Context, operatorRuns bool) error {
 }
 
 // Only the operator can show what else a pipeline omits once a resource is detached.
-var errNeedsOperator = fmt.Errorf("%w. Check Held needs the operator to detach resources safely, so start it or pause their XRs", handback.ErrBlocked)
+var errNeedsOperator = fmt.Errorf("%w: check Held needs the operator to detach resources safely, so start it, pause their XRs, or accept the risk by adding: --ignore=Held",
+	handback.ErrBlocked)
 
 func (r *rollback) needsOperator(plan handback.Plan) bool {
 	return plan.Detaches() && !slices.Contains(r.Ignore, "Held")
@@ -445,37 +448,30 @@ func (r *rollback) deleteRevisionServices(ctx context.Context) error {
 	}, selection{apiVersion: packageAPI, kinds: "FunctionRevision"})
 }
 
-// Crossplane sets this condition in every reconcile of an XR, even a paused or failing one. Nothing
-// else shows which engine wrote a status, so the rollback removes the condition and awaits its return.
-const typeResponsive = "Responsive"
-
+// clearResponsive lets isReconciled recognize Crossplane's first write. It skips an XR whose schema
+// rejects the stored status, which neither engine can write.
 func (r *rollback) clearResponsive(ctx context.Context) error {
-	kinds, err := r.inCategories(ctx, "composite")
-	if err != nil {
-		return err
-	}
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		return r.each(ctx, func(u *unstructured.Unstructured) error {
-			if condition(u, typeResponsive) == nil {
+		return r.eachXR(ctx, func(u *unstructured.Unstructured) error {
+			if condition(u, commonv1.TypeResponsive) == nil {
 				return nil
 			}
-			xr.New(u, false).RemoveConditions(typeResponsive)
-			return client.IgnoreNotFound(r.api.Status().Update(ctx, u))
-		}, kinds...)
+			xr.New(u, false).RemoveConditions(commonv1.TypeResponsive)
+			if err := r.api.Status().Update(ctx, u); !apierrors.IsInvalid(err) {
+				return client.IgnoreNotFound(err)
+			}
+			return nil
+		})
 	})
 }
 
 func (r *rollback) awaitResponsive(ctx context.Context) error {
-	kinds, err := r.inCategories(ctx, "composite")
-	if err != nil {
-		return err
-	}
-	return r.await(ctx, func(ctx context.Context) error {
-		return r.each(ctx, func(u *unstructured.Unstructured) error {
-			if condition(u, typeResponsive) == nil && u.GetDeletionTimestamp() == nil {
-				return &pendingError{message: "has not been reconciled", object: u}
+	return r.awaitReconciled(ctx, func(ctx context.Context) error {
+		return r.eachXR(ctx, func(u *unstructured.Unstructured) error {
+			if !r.isReconciled(u) {
+				return notReconciled(u)
 			}
 			return nil
-		}, kinds...)
+		})
 	})
 }

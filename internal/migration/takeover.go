@@ -121,7 +121,7 @@ func prependArg(values fields, arg string) {
 }
 
 func (m *migration) awaitConverged(ctx context.Context) error {
-	return m.await(ctx, func(ctx context.Context) error {
+	return m.awaitReconciled(ctx, func(ctx context.Context) error {
 		status := &unstructured.Unstructured{Object: fields{"apiVersion": operatorStatus.apiVersion, "kind": operatorStatus.kinds}}
 		if err := m.api.Get(ctx, client.ObjectKey{Name: "cluster"}, status); err != nil {
 			return fmt.Errorf("the operator has not published its status: %w", err)

@@ -4,6 +4,7 @@
 package migration
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,8 +49,7 @@ func (m *migration) await(ctx context.Context, check func(context.Context) error
 // A pendingError means that a step waits for the new engine to reconcile an object.
 type pendingError struct {
 	message string
-	// object needs only a kind, a name and a UID. If it is nil, the step waits for any XR whose status
-	// the operator has yet to write.
+	// object is nil if the step waits for any XR whose status the new engine has yet to write.
 	object *unstructured.Unstructured
 }
 
@@ -78,12 +78,12 @@ func (m *migration) explain(ctx context.Context, err error) error {
 	return fmt.Errorf("%w. %s. See also: kubectl logs -n %s deployment/%s", err, cause, m.namespace, e.core.Name)
 }
 
-// findCause returns a sentence with the latest warning of a pendingError's object. It falls back to the
-// XRD, because an XR has no events until its controller has started.
+// findCause quotes the failing condition and the latest warning of a pendingError's object. It also
+// asks the XRD, because an XR has no events until its controller has started.
 func (m *migration) findCause(ctx context.Context, object *unstructured.Unstructured, since time.Time) (_ string, err error) {
-	const none = "No warning event gives a cause"
+	const none = "No condition or warning event gives a cause"
 	if object == nil {
-		object, err = m.firstWithoutHealth(ctx)
+		object, err = m.firstUnreconciled(ctx)
 	}
 	if object == nil {
 		return none, err
@@ -99,32 +99,45 @@ func (m *migration) findCause(ctx context.Context, object *unstructured.Unstruct
 	if err != nil {
 		return "", err
 	}
+	// Quoting keeps a tenant's control characters from reaching the terminal.
+	var causes []string
+	for _, u := range subjects {
+		if c := failingCondition(u); c != nil {
+			causes = append(causes, fmt.Sprintf("The %s condition of %s is %s: %q", text(c, "type"), describe(u), text(c, "status"), text(c, "message")))
+		}
+	}
 	for _, u := range subjects {
 		warning, err := m.latestWarning(ctx, u, since)
-		if err != nil {
+		if err != nil && len(causes) == 0 {
 			return "", err
 		}
 		if warning != "" {
-			// Quoting keeps a tenant's control characters from reaching the terminal.
-			return fmt.Sprintf("The latest warning of %s is %q", describe(u), warning), nil
+			causes = append(causes, fmt.Sprintf("The latest warning of %s is %q", describe(u), warning))
+			break
 		}
 	}
-	return none, nil
+	return cmp.Or(strings.Join(causes, ". "), none), nil
 }
 
-// firstWithoutHealth returns an XR without the condition that only the operator sets, or nil.
-func (m *migration) firstWithoutHealth(ctx context.Context) (*unstructured.Unstructured, error) {
-	kinds, err := m.inCategories(ctx, "composite")
-	if err != nil {
-		return nil, err
+// failingCondition returns the first recorded condition that is not true and has a message, or nil.
+func failingCondition(u *unstructured.Unstructured) fields {
+	for _, name := range recordedConditions(u) {
+		if c := condition(u, name); c["status"] != "True" && text(c, "message") != "" {
+			return c
+		}
 	}
+	return nil
+}
+
+// firstUnreconciled returns nil if the new engine has written the status of every XR.
+func (m *migration) firstUnreconciled(ctx context.Context) (*unstructured.Unstructured, error) {
 	var first *unstructured.Unstructured
-	err = m.each(ctx, func(u *unstructured.Unstructured) error {
-		if first == nil && condition(u, "Healthy") == nil {
+	err := m.eachXR(ctx, func(u *unstructured.Unstructured) error {
+		if first == nil && !m.isReconciled(u) {
 			first = u
 		}
 		return nil
-	}, kinds...)
+	})
 	return first, err
 }
 

@@ -34,6 +34,16 @@ type sweep struct {
 	subresources []string
 }
 
+// apply skips a status that the object's schema rejects, as after an XRD has made a field required.
+// Neither engine can write that status, and no engine runs until the cleanup has succeeded.
+func (s sweep) apply(ctx context.Context, o object) error {
+	err := o.update(ctx, s.edit, s.subresources...)
+	if apierrors.IsInvalid(err) && slices.Contains(s.subresources, "status") {
+		return nil
+	}
+	return err
+}
+
 // Cleanup removes the state that only the operator maintains. Crossplane would never update it, so it
 // would mislead GitOps tools and a later takeover. The operator must have stopped.
 //
@@ -59,12 +69,12 @@ func Cleanup(ctx context.Context, clients Clients, options Options) error {
 	for _, s := range in.sweeps() {
 		all, err := in.list(ctx, s.resource, s.options)
 		for _, o := range all {
-			err = errors.Join(err, o.update(ctx, s.edit, s.subresources...))
+			err = errors.Join(err, s.apply(ctx, o))
 		}
 		failure = errors.Join(failure, err)
 	}
 	for i := range in.xrds {
-		failure = errors.Join(failure, in.returnStatusFields(ctx, &in.xrds[i]))
+		failure = errors.Join(failure, in.returnStatusFields(ctx, &in.xrds[i]), in.releaseCompositions(ctx, &in.xrds[i]))
 	}
 	return failure
 }

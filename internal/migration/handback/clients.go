@@ -37,6 +37,7 @@ const (
 var (
 	secrets            = corev1.SchemeGroupVersion.WithResource("secrets")
 	definitions        = v1.GroupVersion.WithResource("compositeresourcedefinitions")
+	compositions       = v1.GroupVersion.WithResource("compositions")
 	rolloutPolicies    = v1alpha1.GroupVersion.WithResource("rolloutpolicies")
 	protectionPolicies = v1alpha1.GroupVersion.WithResource("protectionpolicies")
 	operations         = resourcesOf("ops.crossplane.io", "v1alpha1", "operations", "cronoperations", "watchoperations")

@@ -22,6 +22,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // Options describe the Crossplane that takes over.
@@ -74,7 +76,20 @@ type Plan struct {
 }
 
 // ErrBlocked is the error of applying a Plan that has blockers.
-var ErrBlocked = errors.New("a rollback to Crossplane could lose data: resolve the blockers, or accept them with --ignore=CHECK")
+var ErrBlocked = errors.New("a rollback to Crossplane could lose data")
+
+// Refusal wraps ErrBlocked with the flags that accept the Plan's blockers. It returns nil if there
+// are none.
+func (p Plan) Refusal() error {
+	flags := sets.New[string]()
+	for _, f := range p.Blockers() {
+		flags.Insert("--ignore=" + f.Check)
+	}
+	if len(flags) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w: resolve the blockers, or accept them by adding: %s", ErrBlocked, strings.Join(sets.List(flags), " "))
+}
 
 // Blockers returns the findings that forbid the rollback.
 func (p Plan) Blockers() []Finding { return p.with(Blocker) }
@@ -112,8 +127,8 @@ func (p Plan) Print(w io.Writer) {
 // Apply makes the preparations, and can be repeated. It deletes nothing. If the Plan has blockers, it
 // changes nothing and returns ErrBlocked.
 func (p Plan) Apply(ctx context.Context) error {
-	if len(p.Blockers()) > 0 {
-		return ErrBlocked
+	if err := p.Refusal(); err != nil {
+		return err
 	}
 	for _, f := range p.Preparations() {
 		if err := f.apply(ctx); err != nil {

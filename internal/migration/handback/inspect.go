@@ -91,7 +91,7 @@ func (in *inspection) load(ctx context.Context) error {
 	group := v1.GroupVersion
 	var errs [4]error
 	in.xrds, errs[0] = listAs[v1.CompositeResourceDefinition](ctx, in.Clients, definitions, "")
-	in.compositions, errs[1] = listAs[v1.Composition](ctx, in.Clients, group.WithResource("compositions"), "")
+	in.compositions, errs[1] = listAs[v1.Composition](ctx, in.Clients, compositions, "")
 	in.revisions, errs[2] = listAs[v1.CompositionRevision](ctx, in.Clients, group.WithResource("compositionrevisions"), "")
 	in.policies, errs[3] = listAs[v1alpha1.RolloutPolicy](ctx, in.Clients, rolloutPolicies, "")
 	if len(in.XRDs) > 0 {

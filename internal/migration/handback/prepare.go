@@ -10,9 +10,11 @@ import (
 	"io"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 const (
@@ -34,7 +36,7 @@ func Prepare(ctx context.Context, clients Clients, options Options, w io.Writer)
 		}
 		if blockers := plan.Blockers(); len(blockers) > 0 {
 			Plan{Findings: blockers}.Print(w)
-			return ErrBlocked
+			return plan.Refusal()
 		}
 		plan.Findings = plan.Preparations()
 		if len(plan.Findings) == 0 {
@@ -47,12 +49,23 @@ func Prepare(ctx context.Context, clients Clients, options Options, w io.Writer)
 			return err
 		}
 		for _, f := range plan.Findings {
-			if err := awaitReconcile(ctx, f.xr); err != nil {
+			if err := f.awaitEffect(ctx); err != nil {
 				return fmt.Errorf("cannot verify that the operator has reconciled %s; check its pods: %w", f.Object, err)
 			}
 		}
 	}
 	return errors.New("XRs keep needing preparations: suspend the tool that undoes them, and try again")
+}
+
+// awaitEffect waits for the reconcile that follows a preparation. The status of a paused or failing
+// XR may be unwritable, so such an XR is awaited only after a detachment, which can make its pipeline
+// omit more resources.
+func (f Finding) awaitEffect(ctx context.Context) error {
+	isWorking := f.xr.condition(commonv1.TypeSynced).Status == corev1.ConditionTrue && !xr.New(f.xr.Unstructured, false).Paused()
+	if !isWorking && f.Check != checkHeld {
+		return nil
+	}
+	return awaitReconcile(ctx, f.xr)
 }
 
 // inspectReconciled is like Inspect, but waits while the only blockers are reconciles in progress.

@@ -62,7 +62,10 @@ func (o object) returnStatusFields(ctx context.Context) error {
 		if err == nil {
 			_, err = o.client.Patch(ctx, o.GetName(), types.MergePatchType, patch, metav1.PatchOptions{FieldManager: v1.ClientSideManager}, "status")
 		}
-		if err != nil && !apierrors.IsNotFound(err) {
+		if apierrors.IsNotFound(err) || apierrors.IsInvalid(err) { // See sweep.apply.
+			return nil
+		}
+		if err != nil {
 			return fmt.Errorf("cannot transfer the status of %s to Crossplane's field manager: %w", o, err)
 		}
 	}

@@ -192,19 +192,23 @@ func (m *migrating) reconcile(release string) {
 			m.patchStatus(u, map[string]any{"conditions": append(conditions, trueCondition(conditionType))})
 		}
 	}
-	switch {
-	case release != name:
+	addToXRs := func(conditionType string) {
 		xrs := &unstructured.UnstructuredList{}
 		m.Must(xrs.UnmarshalJSON([]byte(m.cluster.kubectl("get", "apps,xarchives", "-A", "-o", "json"))))
 		for i := range xrs.Items {
-			add(&xrs.Items[i], "Responsive")
+			add(&xrs.Items[i], conditionType)
 		}
+	}
+	switch {
+	case release != name:
+		addToXRs("Responsive")
 	case m.runOperator:
 		m.startOperator()
 	default:
 		status := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "crosswatch.io/v1alpha1", "kind": "DependencyWatchStatus"}}
 		status.SetName("cluster")
 		m.Must(ctrlclient.IgnoreAlreadyExists(m.Client.Create(m.T.Context(), status)))
+		addToXRs("Healthy")
 		add(status, "Converged")
 	}
 }
