@@ -21,6 +21,7 @@ import (
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 // interrupt runs a command until it starts a step, and then kills it with its children.
@@ -122,6 +123,55 @@ func TestRollBackDuringAHaltedRolloutWithAHeldDatabase(t *testing.T) {
 
 	// Other tests need the Provider. The cleanup deletes the platform without a confirmation.
 	p.run("kubectl delete -n RUN --dry-run=server " + strings.Join(protected, " "))
+}
+
+// Neither engine can write the status of an XR that lacks a required status field.
+func TestRollBackAConfigurationWithAnUnwritableStatus(t *testing.T) {
+	use(t, crossplane)
+	p := newPlatform(t, "s"+runID)
+	function := withScriptedFunction(t, registry.Package(registry.Meta("Function", nil)))
+	configuration := registry.Package(registry.Meta("Configuration", nil), p.manifest("configuration.yaml"))
+	p.apply("sites.yaml", "FUNCTION", p.push("function-scripted:v1.0.0", function), "CONFIGURATION", p.push("configuration:v1.0.0", configuration))
+	const incomplete = " -n RUN sites.RUN.example.org/incomplete "
+	t.Cleanup(func() { p.run("kubectl annotate" + incomplete + "crossplane.io/paused-") })
+	p.run("kubectl wait -n RUN --for=condition=Ready --timeout=4m sites.RUN.example.org/complete pages.RUN.example.org/outdated")
+	const data = "kubectl get -n RUN configmaps -l crossplane.io/composite -o jsonpath='{range .items[*]}{.metadata.uid}={.data.rows} {end}'"
+	const owners = "kubectl get compositions.apiextensions.crossplane.io RUN-complete RUN-incomplete -o jsonpath='{..ownerReferences[*].kind}'"
+	p.waitFor(data, `^\S+=42 \S+=42$`)
+	dataBefore := p.run(data)
+	ownersBefore := p.run(owners)
+
+	p.waitFor("kubectl crosswatch check", `(?s)not synced.*blocks\s+a\s+rollback.*- Site RUN/incomplete`)
+	expectListed(t, p.run(takeoverCommand+" --ignore=Site/RUN/incomplete"), p.expand("Site.RUN.example.org RUN/incomplete is not synced"))
+	p.waitFor(owners, "CustomResourceDefinition.*CustomResourceDefinition")
+
+	// This XR stays Synced, but the rollback cannot remove the operator's conditions from it.
+	p.run(`kubectl patch xrd/pages.RUN.example.org --type=json \
+		-p '[{"op": "add", "path": "/spec/versions/0/schema/openAPIV3Schema/properties/status/required", "value": ["url"]}]'`)
+	p.waitFor(`! kubectl patch -n RUN pages.RUN.example.org/outdated --subresource=status --dry-run=server --type=merge -p 'status: {conditions: []}'`, "Required")
+
+	p.waitFor("! "+rollbackCommand, finding("NotSynced", "Site RUN/incomplete")+"(?s:.*) --ignore=NotSynced$")
+	p.run("kubectl annotate" + incomplete + "crossplane.io/paused=true")
+	interrupt(t, rollbackCommand, "Wait until Crossplane")
+	expectListed(t, run(t, rollbackCommand),
+		p.expand("Site.RUN.example.org RUN/incomplete is paused"), p.expand("Page.RUN.example.org RUN/outdated has no status from Crossplane"))
+	if after := p.run(owners); after != ownersBefore {
+		t.Errorf("the Compositions have the owners %q, want %q", after, ownersBefore)
+	}
+	if after := p.run(data); after != dataBefore {
+		t.Errorf("the ConfigMaps are %q, want %q", after, dataBefore)
+	}
+	p.waitFor(rollbackCommand, "already in control")
+}
+
+// expectListed checks that the closing message of a migration has lines that start with the texts.
+func expectListed(t *testing.T, output string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(output, "\n  - "+text) {
+			t.Errorf("the output does not list %q", text)
+		}
+	}
 }
 
 func TestRollBackAClusterThatBeganOnCrosswatch(t *testing.T) {
