@@ -195,6 +195,7 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 	turns := handle.Turns()
 	outcome := engine.Outcome{
 		Result: o.Result, Writes: writesOf(request), Related: t.Related(), Aborted: o.IsAborted(), Forbidden: isForbidden(o.Err),
+		Selects: len(turns.Selectors()) > 0,
 	}
 	if o.Ending == report.Yielded {
 		outcome.Yield = turns.wanted

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
+	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 )
 
 // A Cause is the event that triggered a reconcile. If several events share a reconcile, mergeCauses
@@ -46,8 +47,10 @@ type Cause struct {
 	// version is the object's resource version or queue.VersionDeleted. It is empty for an event from
 	// outside the engine.
 	version string
-	// forOwner classifies the event for owner. For any other XR, it is queue.Required.
+	// forOwner classifies the event for owner. For any other XR, it is queue.Peer if ofPeer is true, and
+	// otherwise queue.Required.
 	forOwner queue.Change
+	ofPeer   bool
 }
 
 func (c *Controller) causeOf(kind schema.GroupVersionKind, old, current *unstructured.Unstructured) *Cause {
@@ -82,6 +85,8 @@ func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 		cause.editsSpec = true
 	case !reflect.DeepEqual(metadataOf(old), metadataOf(current)):
 		cause.forOwner = queue.XREdited
+	case health.IsReady(current) && !health.IsReady(old):
+		cause.forOwner = queue.XRReady
 	default:
 		cause.forOwner = queue.XRStatus
 	}
@@ -101,6 +106,9 @@ func (c *Cause) isOwnedBy(xr types.NamespacedName) bool {
 func (c *Cause) changeFor(xr types.NamespacedName) queue.Change {
 	if c.isOwnedBy(xr) {
 		return c.forOwner
+	}
+	if c.ofPeer {
+		return queue.Peer
 	}
 	return queue.Required
 }

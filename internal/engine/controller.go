@@ -126,6 +126,8 @@ type objectState struct {
 	skipsPipeline bool
 	// skipsBursts is true if events must not wait for others until the next reconcile starts.
 	skipsBursts bool
+	// selects is the Outcome.Selects of the last reconcile.
+	selects bool
 	// finished is true once a reconcile has ended without being aborted.
 	finished bool
 	// yielded is true from a reconcile that yields until one ends without being aborted.
@@ -163,7 +165,8 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		states:             map[types.NamespacedName]*objectState{},
 	}
 	c.queue = queue.New(queue.Config{
-		Name: id.String(), Workers: max(1, o.MaxConcurrentReconciles), Describe: c.describe, Backoff: o.RateLimiter, HasPredecessor: o.HasPredecessor,
+		Name: id.String(), Workers: max(1, o.MaxConcurrentReconciles), Describe: c.describe, MayPark: e.mayPark,
+		Backoff: o.RateLimiter, HasPredecessor: o.HasPredecessor,
 	})
 	return c
 }

@@ -4,6 +4,7 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -53,9 +54,9 @@ func (c *Controller) trigger(cause *Cause, xrs ...types.NamespacedName) {
 	c.causes.add(cause, xrs...)
 	events := c.eventsOf(cause, xrs)
 	notify := func(writer *queue.Writer) {
-		for i, event := range events {
-			event.Writer = writer
-			c.queue.Notify(xrs[i], event)
+		for _, e := range events {
+			e.Writer = writer
+			c.queue.Notify(e.xr, e.Event)
 		}
 	}
 	informer := c.engine.watches.Snapshot(cause.Kind).Informer
@@ -67,24 +68,42 @@ func (c *Controller) trigger(cause *Cause, xrs ...types.NamespacedName) {
 	c.engine.writes.Attribute(target, cause.version, notify)
 }
 
-// eventsOf returns what the cause means to each of the XRs.
-func (c *Controller) eventsOf(cause *Cause, xrs []types.NamespacedName) []queue.Event {
-	events := make([]queue.Event, 0, len(xrs))
+// An addressedEvent is an event and the XR that receives it.
+type addressedEvent struct {
+	queue.Event
+
+	xr types.NamespacedName
+}
+
+// eventsOf returns what the cause means to each of the XRs. Those that are not Ready come first,
+// because idle workers start with the first events.
+func (c *Controller) eventsOf(cause *Cause, xrs []types.NamespacedName) []addressedEvent {
+	var unready, ready []addressedEvent
+	for _, xr := range xrs {
+		e := addressedEvent{queue.Event{Change: cause.changeFor(xr), FanOut: len(xrs)}, xr}
+		if entry := c.syncedEntry(xr); entry != nil && !entry.Ready() {
+			e.Unready = true
+			unready = append(unready, e)
+		} else {
+			ready = append(ready, e)
+		}
+	}
+	events := slices.Concat(unready, ready)
 	now := c.engine.clock.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, xr := range xrs {
-		event := queue.Event{Change: cause.changeFor(xr), FanOut: len(xrs)}
-		state, known := c.states[xr]
+	for i := range events {
+		event := &events[i]
+		state, known := c.states[event.xr]
 		c.countEventLocked(state, cause, now)
 		if known {
+			event.Selects = state.selects
 			event.IntervalLeft = state.minIntervalDelay(cause, now)
 			event.BreakerDelay = state.breakerDelay(cause, now)
 			if !state.skipsBursts {
 				event.MaxBurstDelay = c.bursts.MaxDelay
 			}
 		}
-		events = append(events, event)
 	}
 	return events
 }
@@ -95,7 +114,10 @@ func (c *Controller) causeOnDependency(kind schema.GroupVersionKind, event *stor
 	old, current := event.Objects()
 	cause := c.causeOf(kind, old, current)
 	relations := event.Latest().Relations()
-	if relations.ParentKind != c.kind.GroupKind() {
+	isControlled := relations.ParentKind == c.kind.GroupKind()
+	isXR := kind.GroupKind() == c.kind.GroupKind()
+	cause.ofPeer = (isXR || isControlled) && cause.version != queue.VersionDeleted
+	if !isControlled {
 		return cause
 	}
 	cause.owner = relations.Parent
@@ -113,16 +135,42 @@ func (c *Controller) causeOnDependency(kind schema.GroupVersionKind, event *stor
 // describe implements queue.Config.Describe.
 func (c *Controller) describe(key types.NamespacedName) queue.Object {
 	object := queue.Object{Tenant: key.Namespace}
-	informer := c.syncedInformer.Load()
-	if informer == nil {
-		return object
-	}
-	if entry := informer.Entry(key.Namespace, key.Name); entry != nil {
+	if entry := c.syncedEntry(key); entry != nil {
 		object.Tenant = v1.TenantOf(&metav1.ObjectMeta{Namespace: key.Namespace, Labels: entry.GetLabels()})
 		object.Large = entry.Large()
 		object.Unreadable = entry.Unreadable()
 	}
 	return object
+}
+
+// syncedEntry returns a cached XR, or nil. It takes no lock of the engine.
+func (c *Controller) syncedEntry(key types.NamespacedName) *store.Entry {
+	informer := c.syncedInformer.Load()
+	if informer == nil {
+		return nil
+	}
+	return informer.Entry(key.Namespace, key.Name)
+}
+
+// SuspendParking keeps the routine events of all controllers from waiting for turns, until
+// ResumeParking is called with the same name. It is for a caller that acts on the status of XRs.
+func (e *Engine) SuspendParking(name string) {
+	if _, suspended := e.parkingSuspensions.LoadOrStore(name, nil); suspended {
+		return
+	}
+	for _, c := range e.allControllers() {
+		c.queue.Unpark()
+	}
+}
+
+// ResumeParking ends the suspension with the name, if there is one.
+func (e *Engine) ResumeParking(name string) { e.parkingSuspensions.Delete(name) }
+
+func (e *Engine) mayPark() bool {
+	for range e.parkingSuspensions.Range {
+		return false
+	}
+	return true
 }
 
 // IsBulk reports whether the reconcile's function calls can wait for others.

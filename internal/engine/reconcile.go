@@ -69,6 +69,8 @@ type Outcome struct {
 	// Ready is true if the object is ready and its resources needed no write. A user's change is then
 	// complete, and no longer makes the events of those resources urgent.
 	Ready bool
+	// Selects is true if the reconcile has read a selector, so that the object could take a turn.
+	Selects bool
 	// Yield, if set, repeats the reconcile once it has this turn. It requires Aborted.
 	Yield *queue.Turn
 	// WriteUnknown is true if a write may still take effect. The reconcile's turn then ends later.
@@ -118,6 +120,7 @@ func (c *Controller) storeOutcome(key types.NamespacedName, o Outcome) {
 		state.runningCause = nil
 		state.related = o.Related
 		state.skipsBursts = o.SkipBursts
+		state.selects = o.Selects
 		state.finished = state.finished || !o.Aborted
 		state.yielded = o.Aborted && (state.yielded || o.Yield != nil)
 		if !o.Aborted {

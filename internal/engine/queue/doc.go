@@ -7,12 +7,15 @@
 // the earliest time and the highest priority of its events, and never drops it:
 //
 //	Notify ─► not due ─► in a line ─► running ─► Done
-//	                        ▲            │
-//	                        └── Yield ◄──┘
+//	             ▲         │  ▲          │
+//	             └─ park ◄─┘  └─ Yield ◄─┘
 //
 // A line serves urgent XRs first, and tenants round-robin (line.go). Most XRs wait in the main
 // line. Those that are large, or need the turn to allocate, wait in the line of a gate, which limits
 // how many of them run at once (gate.go). A waiting XR occupies no worker.
+//
+// An XR with only routine events is parked instead of started while a turn that it could take is in
+// use. It is due again when that turn is free, or after maxRoutineWait (park.go).
 //
 // Writes tells the operator's own writes from those of other clients (writes.go).
 //

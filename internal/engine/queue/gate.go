@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 const (
@@ -34,13 +35,17 @@ type gate struct {
 	line
 
 	used, limit int
+	// parked has the items whose routine events wait until the gate of a turn is unused.
+	parked sets.Set[*item]
 }
+
+func (g *gate) isUnused() bool { return g.used == 0 && g.isEmpty() }
 
 func (q *Queue) turnGateLocked(turn Turn) *gate {
 	if g, ok := q.gates[turn]; ok {
 		return g
 	}
-	g := &gate{limit: 1}
+	g := &gate{limit: 1, parked: sets.New[*item]()}
 	q.gates[turn] = g
 	if wait := time.Until(q.firstTurn); wait > 0 {
 		q.blockLocked(g, wait)
@@ -79,7 +84,8 @@ func (q *Queue) popGatedLocked() (*item, *gate) {
 		if it := g.pop(&q.workers); it != nil {
 			return it, g
 		}
-		if g.used == 0 && g.isEmpty() {
+		if g.isUnused() {
+			q.unparkLocked(g)
 			delete(q.gates, group)
 		}
 	}

@@ -3,11 +3,17 @@
 
 package queue
 
-import "container/list"
+import (
+	"container/list"
+	"time"
+)
 
 const (
 	// maxUrgentStreak is how many urgent XRs may overtake the next XR of bulk work.
 	maxUrgentStreak = 4
+	// maxOvertaken is how much earlier an XR can have become due than one that overtakes it. Otherwise
+	// XRs that never become Ready could starve the others.
+	maxOvertaken = 5 * time.Second
 	// workersPerIdleWorker limits a tenant's workers to a multiple of the idle ones. Reconciles
 	// cannot be preempted, so some workers must stay idle for tenants that have no requests yet.
 	workersPerIdleWorker = 3
@@ -90,15 +96,40 @@ func (l *line) pop(workers *pool) *item {
 	return next
 }
 
-// roundRobin holds a FIFO queue for each tenant that has items.
+// roundRobin holds a queue for each tenant that has items.
 type roundRobin struct {
 	order    list.List // of *tenantQueue, least recently served first
 	byTenant map[string]*tenantQueue
 }
 
 type tenantQueue struct {
-	items   list.List     // of *item
-	element *list.Element // in roundRobin.order
+	// Both lists are FIFO queues of *item. A change often comes as several events, so an XR that is not
+	// Ready must also overtake what is left of the previous fan-out.
+	first, others list.List
+	element       *list.Element // in roundRobin.order
+}
+
+func (t *tenantQueue) listOf(it *item) *list.List {
+	if it.next.first {
+		return &t.first
+	}
+	return &t.others
+}
+
+// head returns the next item. The queue must not be empty.
+func (t *tenantQueue) head() *item {
+	if t.first.Len() == 0 {
+		return t.others.Front().Value.(*item)
+	}
+	first := t.first.Front().Value.(*item)
+	if t.others.Len() == 0 {
+		return first
+	}
+	other := t.others.Front().Value.(*item)
+	if first.next.due.Sub(other.next.due) > maxOvertaken {
+		return other
+	}
+	return first
 }
 
 func (r *roundRobin) push(it *item) {
@@ -111,13 +142,13 @@ func (r *roundRobin) push(it *item) {
 		queue.element = r.order.PushBack(queue)
 		r.byTenant[it.tenant] = queue
 	}
-	it.element = queue.items.PushBack(it)
+	it.element = queue.listOf(it).PushBack(it)
 }
 
-// first returns the oldest item of the first tenant that may take a worker, or nil.
+// first returns the next item of the first tenant that may take a worker, or nil.
 func (r *roundRobin) first(workers *pool) *item {
 	for tenant := r.order.Front(); tenant != nil; tenant = tenant.Next() {
-		it := tenant.Value.(*tenantQueue).items.Front().Value.(*item)
+		it := tenant.Value.(*tenantQueue).head()
 		if workers.admits(it.tenant, it.next.priority) {
 			return it
 		}
@@ -128,9 +159,9 @@ func (r *roundRobin) first(workers *pool) *item {
 // remove removes the item, and moves its tenant to the back.
 func (r *roundRobin) remove(it *item) {
 	queue := r.byTenant[it.tenant]
-	queue.items.Remove(it.element)
+	queue.listOf(it).Remove(it.element)
 	it.element = nil
-	if queue.items.Len() > 0 {
+	if queue.first.Len()+queue.others.Len() > 0 {
 		r.order.MoveToBack(queue.element)
 		return
 	}

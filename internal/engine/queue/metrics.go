@@ -4,6 +4,7 @@
 package queue
 
 import (
+	"reflect"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -17,7 +18,7 @@ const sampleInterval = 500 * time.Millisecond
 
 // metrics holds the standard workqueue_* series of one Queue.
 type metrics struct {
-	depth               workqueue.GaugeMetric
+	depth               depthMetric
 	adds, retries       workqueue.CounterMetric
 	waited, worked      workqueue.HistogramMetric
 	unfinished, longest workqueue.SettableGaugeMetric
@@ -34,7 +35,7 @@ func newMetrics(name string) metrics {
 	priorityqueue.New("", func(o *priorityqueue.Opts[reconcile.Request]) { defaults = o }).ShutDown()
 	provider := defaults.MetricProvider
 	return metrics{
-		depth:      provider.NewDepthMetric(name),
+		depth:      newDepthMetric(provider, name),
 		adds:       provider.NewAddsMetric(name),
 		retries:    provider.NewRetriesMetric(name),
 		waited:     provider.NewLatencyMetric(name),
@@ -45,9 +46,23 @@ func newMetrics(name string) metrics {
 	}
 }
 
+// A depthMetric is workqueue_depth, by priority.
+type depthMetric interface {
+	Inc(priority int)
+	Dec(priority int)
+}
+
+// newDepthMetric uses reflection, because the method's result has an internal type in
+// controller-runtime 0.25, so that no interface of this package can declare it.
+func newDepthMetric(provider workqueue.MetricsProvider, name string) depthMetric {
+	create := reflect.ValueOf(provider).MethodByName("NewDepthMetricWithPriority")
+	results := create.Call([]reflect.Value{reflect.ValueOf(name)})
+	return results[0].Interface().(depthMetric)
+}
+
 func (q *Queue) recordStartLocked(r *run) {
 	m := &q.metrics
-	m.depth.Dec()
+	m.depth.Dec(r.priority)
 	m.waited.Observe(r.started.Sub(r.due).Seconds())
 	m.running.Insert(r)
 	if !m.sampling {

@@ -14,13 +14,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// Config configures a Queue. Workers and Describe are required.
+// Config configures a Queue. Workers, Describe and MayPark are required.
 type Config struct {
 	// Name labels the workqueue_* metrics.
 	Name    string
 	Workers int
 	// Describe looks an XR up in a cache. The Queue calls it under its lock, so it must not block.
 	Describe func(types.NamespacedName) Object
+	// MayPark reports whether routine events may wait for turns. It must not block either.
+	MayPark func() bool
 	// Backoff determines the delay after a failed reconcile.
 	Backoff workqueue.TypedRateLimiter[reconcile.Request]
 	// HasPredecessor delays the first turns until the writes of an earlier controller have ended.
@@ -38,6 +40,7 @@ type Object struct {
 // A Queue is the work queue of one controller. It is safe for concurrent use.
 type Queue struct {
 	backoff   workqueue.TypedRateLimiter[reconcile.Request]
+	mayPark   func() bool
 	firstTurn time.Time
 
 	mu sync.Mutex // guards the fields below, and all items and gates
@@ -68,14 +71,18 @@ type item struct {
 	timer   *time.Timer
 	line    *line
 	element *list.Element
+	// parkedAt is the gate that can end the wait for the timer, or nil.
+	parkedAt *gate
 	// tenant is set when the item joins a line, and is constant until its reconcile ends.
 	tenant string
 }
 
 // A request merges the reasons for one reconcile.
 type request struct {
-	due      time.Time
-	priority int
+	// These fields are those of a Decision. The item can be parked only before latestDue.
+	due, latestDue time.Time
+	priority       int
+	first          bool
 	// turn is the turn without which the reconcile does not start, or nil.
 	turn *Turn
 	// imminent is true if at most a burst delays the reconcile.
@@ -97,6 +104,7 @@ type run struct {
 func New(c Config) *Queue {
 	q := &Queue{
 		describe: c.Describe,
+		mayPark:  c.MayPark,
 		backoff:  cmp.Or(c.Backoff, workqueue.DefaultTypedItemBasedRateLimiter[reconcile.Request]()),
 		items:    map[types.NamespacedName]*item{},
 		gates:    map[any]*gate{},
@@ -128,7 +136,7 @@ func (q *Queue) Notify(key types.NamespacedName, e Event) {
 			it.next = nil
 		}
 	}
-	q.addLocked(it, request{due: d.Due, priority: d.Priority, imminent: e.throttleDelay() <= 0})
+	q.addLocked(it, request{due: d.Due, latestDue: d.LatestDue, priority: d.Priority, first: d.First, imminent: e.throttleDelay() <= 0})
 }
 
 func (q *Queue) itemLocked(key types.NamespacedName) *item {
@@ -144,10 +152,10 @@ func (q *Queue) addLocked(it *item, r request) {
 		r.priority = max(r.priority, earlier.priority)
 		r.turn = cmp.Or(r.turn, earlier.turn)
 		r.imminent = r.imminent || earlier.imminent
-		if earlier.due.Before(r.due) {
-			r.due = earlier.due
-		}
-		if r.priority == earlier.priority && r.due.Equal(earlier.due) {
+		r.first = r.first || earlier.first
+		r.due = earliest(r.due, earlier.due)
+		r.latestDue = earliest(r.latestDue, earlier.latestDue)
+		if r.priority == earlier.priority && r.first == earlier.first && r.due.Equal(earlier.due) {
 			*earlier = r // The item keeps its place.
 			return
 		}
@@ -157,6 +165,13 @@ func (q *Queue) addLocked(it *item, r request) {
 	if it.running == nil {
 		q.placeLocked(it)
 	}
+}
+
+func earliest(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
 }
 
 // placeLocked makes an item wait for its due time, and then in its line.
@@ -172,7 +187,7 @@ func (q *Queue) placeLocked(it *item) {
 		})
 		return
 	}
-	it.timer = nil
+	it.stopWaiting()
 	it.tenant = q.describe(it.key).Tenant
 	if next.turn != nil {
 		q.turnGateLocked(*next.turn).push(it)
@@ -180,19 +195,28 @@ func (q *Queue) placeLocked(it *item) {
 		q.main.push(it)
 	}
 	q.metrics.adds.Inc()
-	q.metrics.depth.Inc()
+	q.metrics.depth.Inc(next.priority)
 	q.startable.Signal()
 }
 
 // withdrawLocked undoes placeLocked. The caller must then replace it.next.
 func (q *Queue) withdrawLocked(it *item) {
+	it.stopWaiting()
+	if it.line != nil {
+		it.line.remove(it)
+		q.metrics.depth.Dec(it.next.priority)
+	}
+}
+
+// stopWaiting ends the item's wait for its due time.
+func (it *item) stopWaiting() {
 	if it.timer != nil {
 		it.timer.Stop()
 		it.timer = nil
 	}
-	if it.line != nil {
-		it.line.remove(it)
-		q.metrics.depth.Dec()
+	if it.parkedAt != nil {
+		it.parkedAt.parked.Delete(it)
+		it.parkedAt = nil
 	}
 }
 
@@ -206,6 +230,10 @@ func (q *Queue) popLocked() (*item, *gate) {
 		it := q.main.pop(&q.workers)
 		if it == nil {
 			return nil, nil
+		}
+		if turn := q.turnInUseLocked(it); turn != nil {
+			q.parkLocked(it, turn)
+			continue
 		}
 		object := q.describe(it.key)
 		if !object.Large {
@@ -323,10 +351,13 @@ func (q *Queue) MarkReady(key types.NamespacedName) {
 }
 
 // Postpone repeats the XR's running reconcile at its next event, or else after the delay. The XR
-// keeps its priority, and needs the same turn again.
+// keeps its priority, and needs the same turn again. A routine event cannot delay it further.
 func (q *Queue) Postpone(key types.NamespacedName, delay time.Duration) {
 	q.withRunning(key, func(it *item) {
-		q.repeatLocked(it, request{due: time.Now().Add(delay), priority: it.running.priority, turn: it.running.turn})
+		again := it.running.request
+		again.due = time.Now().Add(delay)
+		again.imminent = false
+		q.repeatLocked(it, again)
 	})
 }
 

@@ -4,21 +4,25 @@
 package queue
 
 import (
+	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
 var (
-	urgent = Event{Change: Required}
-	bulk   = Event{Change: Recheck}
+	urgent  = Event{Change: Required}
+	bulk    = Event{Change: Recheck}
+	routine = Event{Change: Peer, FanOut: 100, Selects: true}
 )
 
 // A fixture takes every XR that may start, and finishes none by itself. An XR is written as
@@ -28,6 +32,8 @@ type fixture struct {
 
 	t       *testing.T
 	started chan string
+	// noParking is the opposite of Config.MayPark.
+	noParking atomic.Bool
 }
 
 func withQueue(t *testing.T, c Config, test func(*fixture)) {
@@ -36,7 +42,9 @@ func withQueue(t *testing.T, c Config, test func(*fixture)) {
 		c.Describe = func(key types.NamespacedName) Object {
 			return Object{Tenant: key.Namespace, Large: strings.HasPrefix(key.Name, "large")}
 		}
-		f := &fixture{Queue: New(c), t: t, started: make(chan string, 1000)}
+		f := &fixture{t: t, started: make(chan string, 1000)}
+		c.MayPark = func() bool { return !f.noParking.Load() }
+		f.Queue = New(c)
 		defer f.ShutDown()
 		go func() {
 			for req, shutDown := f.Get(); !shutDown; req, shutDown = f.Get() {
@@ -317,5 +325,123 @@ func TestTurnWaitsForAbandonedWrites(t *testing.T) {
 		f.ExtendTurn(keyOf("a"))
 		f.Done(requestOf("a"))
 		f.expectAfter(abandonedWriteDelay, "b")
+	})
+}
+
+func TestUnreadyXROvertakesARecentFanOutOfItsTenant(t *testing.T) {
+	ready := Event{Change: Required, FanOut: 100}
+	unready := Event{Change: Required, FanOut: 100, Unready: true}
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		f.notify(ready, "running", "a/old")
+		<-time.After(maxOvertaken + 1)
+		f.notify(ready, "a/0", "b/0", "b/1")
+		f.notify(unready, "a/waiting", "b/waiting")
+		f.expectOneByOne("running", "a/old", "b/waiting", "a/waiting", "b/0", "a/0", "b/1")
+	})
+}
+
+func TestRoutineEventWaitsUntilTheTurnIsFree(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.holdTurn("holder")
+		f.yield(bulk, Turn{}, "next")
+		f.notify(routine, "a/xr")
+		<-time.After(10 * time.Second)
+		f.Done(requestOf("holder"))
+		f.expect("next")
+		if _, overdue := f.Waits()[keyOf("a/xr")]; overdue || f.Unfinished()["a"] != 1 {
+			f.t.Errorf("the XR must be unfinished and not overdue: got %v and %v", f.Unfinished(), f.Waits())
+		}
+		f.Done(requestOf("next"))
+		f.expect("a/xr")
+		if due := f.Due(keyOf("a/xr")); !due.Equal(time.Now()) {
+			f.t.Errorf("the XR was due %s ago", time.Since(due))
+		}
+	})
+}
+
+func TestLaterRoutineEventsDoNotProlongTheWait(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.holdTurn("holder")
+		f.notify(routine, "xr")
+		<-time.After(time.Second)
+		f.notify(routine, "xr")
+		f.expectAfter(maxRoutineWait-time.Second, "xr")
+	})
+}
+
+func TestRoutineEventWaitsOnlyForATurnThatItsXRCouldTake(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.yield(bulk, Turn{Namespace: "a"}, "a/holder")
+		f.expect("a/holder")
+		f.notify(routine, "a/xr", "b/xr", "cluster-scoped")
+		f.expect("b/xr", "cluster-scoped")
+
+		f.holdTurn("holder")
+		f.Done(requestOf("a/holder"))
+		f.expect()
+		f.Done(requestOf("holder"))
+		f.expect("a/xr")
+	})
+}
+
+func TestAnyOtherRequestEndsTheWaitOfARoutineEvent(t *testing.T) {
+	for name, request := range map[string]func(*fixture){
+		"Event": func(f *fixture) { f.notify(bulk, "xr") },
+		"Timer": func(f *fixture) { f.Add(requestOf("xr")) },
+		"Unpark": func(f *fixture) {
+			f.noParking.Store(true)
+			f.Unpark()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withQueue(t, Config{Workers: 32}, func(f *fixture) {
+				f.holdTurn("holder")
+				f.notify(routine, "xr")
+				f.expect()
+				request(f)
+				f.expect("xr")
+			})
+		})
+	}
+}
+
+func TestRoutineEventDoesNotDelayAPostponedReconcile(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.holdTurn("holder")
+		f.notify(bulk, "xr")
+		f.expect("xr")
+		f.Postpone(keyOf("xr"), time.Hour)
+		f.Done(requestOf("xr"))
+		f.notify(routine, "xr")
+		f.expect("xr")
+	})
+}
+
+func TestDepthHasAPriority(t *testing.T) {
+	depths := func() map[string]float64 {
+		families, err := ctrlmetrics.Registry.Gather()
+		if err != nil {
+			t.Fatal(err)
+		}
+		byPriority := map[string]float64{}
+		for _, family := range families {
+			for _, series := range family.GetMetric() {
+				labels := map[string]string{}
+				for _, label := range series.GetLabel() {
+					labels[label.GetName()] = label.GetValue()
+				}
+				if family.GetName() == "workqueue_depth" && labels["name"] == t.Name() {
+					byPriority[labels["priority"]] = series.GetGauge().GetValue()
+				}
+			}
+		}
+		return byPriority
+	}
+	withQueue(t, Config{Name: t.Name(), Workers: 1}, func(f *fixture) {
+		f.notify(bulk, "running", "a", "b", "promoted")
+		f.notify(urgent, "promoted")
+		if got, want := depths(), (map[string]float64{"0": 1, "-100": 2}); !maps.Equal(got, want) {
+			f.t.Errorf("got the depths %v, want %v", got, want)
+		}
 	})
 }

@@ -23,6 +23,8 @@ const (
 	// followLimit is how long the queue follows a user's change that does not become ready. It
 	// covers the creation of a typical cloud database.
 	followLimit = 15 * time.Minute
+	// maxRoutineWait limits how long a routine event waits for the allocations of other XRs.
+	maxRoutineWait = 30 * time.Second
 )
 
 // A Change is what an event means to one XR.
@@ -35,9 +37,13 @@ const (
 	XREdited
 	// XRDeleted is the start or the end of the XR's deletion.
 	XRDeleted
+	// XRReady is the change to the XR's status that makes it Ready, and so completes a user's change.
+	XRReady
 	// XRStatus is any other change to the XR.
 	XRStatus
-	// Required is a change to an input that the XR does not control, including its Composition.
+	// Peer is the creation or update of another XR of the kind, or of a resource that such an XR controls.
+	Peer
+	// Required is any other change to an input that the XR does not control, including its Composition.
 	Required
 	// Setback means that a composed resource has failed, has drifted or is deleted.
 	Setback
@@ -56,6 +62,10 @@ type Event struct {
 	Writer *Writer
 	// Echo is true if Writer is a reconcile of this XR.
 	Echo bool
+	// Selects is true if the XR has a selector, and so could take a turn.
+	Selects bool
+	// Unready is true if the XR is not Ready.
+	Unready bool
 
 	// MaxBurstDelay limits how long the event waits to share a reconcile with later ones.
 	MaxBurstDelay time.Duration
@@ -66,8 +76,12 @@ type Event struct {
 
 // A Decision says when to reconcile an XR for one event.
 type Decision struct {
-	Due      time.Time
-	Priority int
+	// Due is the earliest time at which the XR runs. While a turn that it could take is held or
+	// awaited, it waits until LatestDue, which is later only for a routine event.
+	Due, LatestDue time.Time
+	Priority       int
+	// First puts the XR ahead of the other XRs of its tenant and priority.
+	First bool
 	// FollowUntil is when the events of the XR's resources stop being urgent, unless the XR is ready
 	// earlier. It is zero or in the past if the queue follows no user's change to the XR.
 	FollowUntil time.Time
@@ -92,23 +106,39 @@ func Schedule(e Event, now, followUntil time.Time) Decision {
 		d.FollowUntil = e.Writer.FollowUntil
 	case changesResource && now.Before(followUntil):
 		d.Priority = Urgent
-	case e.FanOut > maxUrgentFanOut:
+	case e.FanOut > maxUrgentFanOut, e.Change == XRReady:
 		d.Priority = Bulk
 	case e.Writer != nil:
 		d.Priority = e.Writer.Priority
-	case e.Change == Required, e.Change == Setback:
+	case e.Change == Required, e.Change == Peer, e.Change == Setback:
 		d.Priority = Urgent
 	default:
 		d.Priority = Bulk
 	}
+	d.First = e.Unready && e.FanOut > 1
+	d.LatestDue = d.Due
+	if limit := now.Add(maxRoutineWait); d.Priority == Bulk && e.isRoutine() && limit.After(d.Due) {
+		d.LatestDue = limit
+	}
 	return d
+}
+
+// isRoutine reports whether the next allocation would repeat the reconcile for a bulk event.
+func (e Event) isRoutine() bool {
+	ownResource := e.Change == Progress || e.Change == Composed
+	return e.Selects && (e.Change == Peer || e.isOwnChange() || ownResource)
+}
+
+// isOwnChange reports whether the event is a change to the XR's status, or its reconcile's write to it.
+func (e Event) isOwnChange() bool {
+	return e.Change == XRReady || e.Change == XRStatus || e.Change == XREdited && e.Echo
 }
 
 func (e Event) burstDelay() time.Duration {
 	switch {
 	case e.Change == Progress:
 		return e.MaxBurstDelay
-	case e.Change == Composed, e.Change == XRStatus, e.Change == XREdited && e.Echo:
+	case e.Change == Composed, e.isOwnChange():
 		return min(burstWindow, e.MaxBurstDelay)
 	}
 	return 0

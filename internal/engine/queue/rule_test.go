@@ -42,16 +42,19 @@ func TestPriority(t *testing.T) {
 		{"bulk work writes its own XR", Event{Change: XREdited, Writer: forUser, Echo: true}, never, Bulk, never},
 		{"bulk work writes a required object", Event{Change: Required, Writer: byBulk}, never, Bulk, never},
 		{"an urgent reconcile writes a nested XR", Event{Change: XREdited, Writer: byUrgent}, never, Urgent, never},
+		{"an urgent reconcile writes the status", Event{Change: XRStatus, Writer: byUrgent, Echo: true}, never, Urgent, never},
+		{"unless that makes the XR Ready", Event{Change: XRReady, Writer: byUrgent, Echo: true}, never, Bulk, never},
 		{"an urgent nested XR writes its status", Event{Change: Composed, Writer: byUrgent}, never, Urgent, never},
 
 		{"a required object changes", Event{Change: Required, FanOut: many - 1}, never, Urgent, never},
+		{"a peer changes", Event{Change: Peer, FanOut: many - 1}, never, Urgent, never},
 		{"a resource fails, drifts or is deleted", Event{Change: Setback}, never, Urgent, never},
 
 		{"another change to a resource", Event{Change: Composed}, never, Bulk, never},
 		{"another client writes the status", Event{Change: XRStatus}, never, Bulk, never},
 		{"the initial list", Event{Change: Recheck}, never, Bulk, never},
 	} {
-		want := Decision{Due: now, Priority: row.priority, FollowUntil: row.follows}
+		want := Decision{Due: now, LatestDue: now, Priority: row.priority, FollowUntil: row.follows}
 		if got := Schedule(row.event, now, row.followed); got != want {
 			t.Errorf("%s: got %+v, want %+v", row.name, got, want)
 		}
@@ -83,6 +86,48 @@ func TestDueTimeIsIndependentOfThePriority(t *testing.T) {
 			if got := Schedule(tc.event, now, followUntil).Due.Sub(now); got != tc.wait {
 				t.Errorf("%s: due after %s, want %s", name, got, tc.wait)
 			}
+		}
+	}
+}
+
+func TestOnlyRoutineEventsWaitForATurn(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	const many = 17
+	byBulk := &Writer{Priority: Bulk}
+	for name, tc := range map[string]struct {
+		event    Event
+		followed bool
+		wait     time.Duration
+	}{
+		"fan-out for a peer":     {event: Event{Change: Peer, FanOut: many}, wait: maxRoutineWait},
+		"bulk write of a peer":   {event: Event{Change: Peer, Writer: byBulk}, wait: maxRoutineWait},
+		"own status":             {event: Event{Change: XRStatus}, wait: maxRoutineWait},
+		"own readiness":          {event: Event{Change: XRReady, Writer: &Writer{}, Echo: true}, wait: maxRoutineWait},
+		"own write":              {event: Event{Change: XREdited, Writer: byBulk, Echo: true}, wait: maxRoutineWait},
+		"new resource":           {event: Event{Change: Progress}, wait: maxRoutineWait},
+		"composed resource":      {event: Event{Change: Composed}, wait: maxRoutineWait},
+		"shorter throttling":     {event: Event{Change: Composed, BreakerDelay: time.Second}, wait: maxRoutineWait},
+		"longer throttling":      {event: Event{Change: Composed, BreakerDelay: time.Minute}, wait: time.Minute},
+		"urgent event of a peer": {event: Event{Change: Peer}},
+		"resource after an edit": {event: Event{Change: Composed}, followed: true},
+		"other required object":  {event: Event{Change: Required, FanOut: many}},
+		"setback":                {event: Event{Change: Setback, FanOut: many}},
+		"edit":                   {event: Event{Change: XREdited}},
+		"write of a parent":      {event: Event{Change: XREdited, Writer: byBulk}},
+		"deletion":               {event: Event{Change: XRDeleted, Writer: byBulk}},
+		"initial list":           {event: Event{Change: Recheck}},
+	} {
+		var followUntil time.Time
+		if tc.followed {
+			followUntil = now.Add(time.Minute)
+		}
+		if d := Schedule(tc.event, now, followUntil); !d.LatestDue.Equal(d.Due) {
+			t.Errorf("%s: an XR without a selector waits for %s", name, d.LatestDue.Sub(d.Due))
+		}
+		tc.event.Selects = true
+		if got := Schedule(tc.event, now, followUntil).LatestDue.Sub(now); got != tc.wait {
+			t.Errorf("%s: due after at most %s, want %s", name, got, tc.wait)
 		}
 	}
 }

@@ -27,7 +27,8 @@ func (q *Queue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.Reque
 			o.After = q.backoff.When(req)
 		}
 		q.metrics.retries.Inc()
-		q.addLocked(q.itemLocked(req.NamespacedName), request{due: time.Now().Add(o.After), priority: ptr.Deref(o.Priority, Bulk)})
+		due := time.Now().Add(o.After)
+		q.addLocked(q.itemLocked(req.NamespacedName), request{due: due, latestDue: due, priority: ptr.Deref(o.Priority, Bulk)})
 	}
 }
 

@@ -135,6 +135,9 @@ func (e *Entry) GetLabels() map[string]string { return maps.Collect(e.labels.Val
 // Relations returns the objects that own or are bound to this one.
 func (e *Entry) Relations() Relations { return e.relations.Value() }
 
+// Ready reports whether the object's Ready condition is True.
+func (e *Entry) Ready() bool { return e.conditions.ready }
+
 // Large reports whether the whole object takes more than about 2 MiB of memory when decoded.
 func (e *Entry) Large() bool { return e.large }
 

@@ -1,0 +1,50 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package queue
+
+import "time"
+
+// turnInUseLocked returns the gate of a turn for which the item's routine events must wait, or nil.
+func (q *Queue) turnInUseLocked(it *item) *gate {
+	if !time.Now().Before(it.next.latestDue) {
+		return nil
+	}
+	for _, turn := range []Turn{{}, {Namespace: it.key.Namespace}} {
+		if g := q.gates[turn]; g != nil && !g.isUnused() && q.mayPark() {
+			return g
+		}
+	}
+	return nil
+}
+
+// parkLocked moves the due time of an item that has left its line to its latest one.
+func (q *Queue) parkLocked(it *item, at *gate) {
+	q.metrics.depth.Dec(it.next.priority)
+	later := *it.next
+	later.due = later.latestDue
+	it.next = &later
+	it.parkedAt = at
+	at.parked.Insert(it)
+	q.placeLocked(it)
+}
+
+// unparkLocked makes the items that are parked at a gate due now.
+func (q *Queue) unparkLocked(at *gate) {
+	for it := range at.parked {
+		again := *it.next
+		again.due = time.Now()
+		q.withdrawLocked(it)
+		it.next = &again
+		q.placeLocked(it)
+	}
+}
+
+// Unpark makes all parked XRs due now. Call it after Config.MayPark has become false.
+func (q *Queue) Unpark() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, g := range q.gates {
+		q.unparkLocked(g)
+	}
+}
