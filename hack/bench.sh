@@ -12,6 +12,7 @@ list() {
 		platform     WORKLOADS=xrs,ttl,chain,wide,scheduler,provider, locally or on the engine in CLUSTER (15 minutes)
 		chart        A chart and a table of the platform results in the files RESULTS
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)
+		queue        The queue's time for each XR of a fan-out to 100,000 (10 seconds)
 		propagation  The time until one XR reflects a change, against a baseline controller (1 minute)
 		scale        Large selections, wide XRs and memory (30 minutes)
 		stores       Memory per store mode with 2,000 Secrets and 100,000 ConfigMaps (3 minutes)
@@ -55,6 +56,7 @@ chart)
 	bench chart ${OUT:+"--out=$OUT"} "${files[@]}"
 	;;
 tracker) go test -run '^$' -bench . -benchmem -timeout 30m ./internal/dependency ;;
+queue) go test -run '^$' -bench . -benchmem ./internal/engine/queue ;;
 propagation) operator propagation ;;
 scale)
 	read -ra flags <<<"${SCALE_FLAGS:-}"

@@ -1,0 +1,195 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package queue
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+)
+
+const (
+	modelTick = 50 * time.Millisecond
+	// lineBound is how long an XR of the model may wait in the main line. It is far below
+	// maxRoutineWait, so that the model notices an event that is parked by mistake.
+	lineBound = maxOvertaken + 3*time.Second
+	// turnBound is how long it may wait for a turn.
+	turnBound = time.Minute
+	// maxModelBackoff is the longest delay of a retry.
+	maxModelBackoff = time.Second
+)
+
+// A modelXR is what the model expects of one XR.
+type modelXR struct {
+	// startBy is zero if the XR has no request.
+	startBy time.Time
+	// routineAt is when it received the first routine event of that request, or zero.
+	routineAt time.Time
+	// endAt is zero unless the XR is running.
+	endAt time.Time
+	// held is the turn of its reconcile, and awaited the one for which it has yielded. Either may be nil.
+	held, awaited *Turn
+	// deleted is true if the XR was deleted since its last start.
+	deleted bool
+}
+
+// A model drives a Queue with random requests, and checks each start.
+type model struct {
+	*fixture
+
+	random *rand.Rand
+	names  []string
+	xrs    map[string]*modelXR
+	// longWaits counts the starts that follow a whole maxRoutineWait.
+	longWaits int
+}
+
+func TestQueueMatchesItsModel(t *testing.T) {
+	for seed := range uint64(10) {
+		t.Run(fmt.Sprint("Seed", seed), func(t *testing.T) {
+			backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](modelTick, maxModelBackoff)
+			withQueue(t, Config{Workers: 8, Backoff: backoff}, func(f *fixture) {
+				m := &model{fixture: f, random: rand.New(rand.NewPCG(seed, 0)), xrs: map[string]*modelXR{}}
+				m.names = slices.Concat(numbered("a/", 12), numbered("b/", 6), numbered("a/large", 3), numbered("", 3))
+				for _, name := range m.names {
+					m.xrs[name] = &modelXR{}
+				}
+				m.run()
+			})
+		})
+	}
+}
+
+func (m *model) run() {
+	for range 4 * time.Minute / modelTick {
+		m.sendEvent()
+		m.tick()
+	}
+	for range 3 * turnBound / modelTick {
+		m.tick()
+	}
+	if waiting := m.Unfinished(); len(waiting) > 0 {
+		m.t.Errorf("the queue is not idle: %v", waiting)
+	}
+	if m.longWaits == 0 {
+		m.t.Error("no routine event has waited until its limit")
+	}
+}
+
+// sendEvent gives every third XR mostly routine events. The others keep the turns in use.
+func (m *model) sendEvent() {
+	index := m.random.IntN(len(m.names))
+	name := m.names[index]
+	x := m.xrs[name]
+	e := routine
+	if index%3 != 0 || m.random.IntN(50) == 0 {
+		e = Event{Change: Change(m.random.IntN(int(Composed) + 1)), FanOut: m.random.IntN(40), Selects: m.random.IntN(2) == 0}
+		e.MaxBurstDelay = DefaultMaxBurstDelay
+	}
+	e.Unready = m.random.IntN(3) == 0
+	if m.random.IntN(20) == 0 {
+		e.IntervalLeft = time.Duration(m.random.IntN(40)) * time.Second
+	}
+	if e.Change == XRDeleted {
+		x.deleted = true
+		if x.awaited != nil {
+			x.awaited = nil
+			x.startBy = time.Time{}
+		}
+	}
+	d := Schedule(e, time.Now(), time.Time{})
+	if d.LatestDue.After(d.Due) && x.routineAt.IsZero() {
+		x.routineAt = time.Now()
+	}
+	m.request(x, d.LatestDue)
+	m.Notify(keyOf(name), e)
+	m.observeStarts()
+}
+
+// request does not hasten an XR that waits for a turn.
+func (m *model) request(x *modelXR, due time.Time) {
+	limit := due.Add(lineBound)
+	if x.awaited == nil && (x.startBy.IsZero() || limit.Before(x.startBy)) {
+		x.startBy = limit
+	}
+}
+
+func (m *model) tick() {
+	<-time.After(modelTick)
+	m.observeStarts()
+	for _, name := range m.names {
+		x := m.xrs[name]
+		if !x.endAt.IsZero() && !time.Now().Before(x.endAt) {
+			m.finish(name, x)
+			m.observeStarts()
+		}
+		if !x.startBy.IsZero() && time.Now().After(x.startBy) {
+			m.t.Fatalf("%s has not started within its bound; it awaits the turn %v", name, x.awaited)
+		}
+	}
+}
+
+func (m *model) observeStarts() {
+	for _, name := range m.take() {
+		x := m.xrs[name]
+		held := m.Turn(keyOf(name))
+		switch {
+		case !x.endAt.IsZero():
+			m.t.Fatalf("%s runs twice", name)
+		case x.startBy.IsZero():
+			m.t.Fatalf("%s has started without a request", name)
+		case !sameTurn(held, x.awaited):
+			m.t.Fatalf("%s has the turn %v, want %v", name, held, x.awaited)
+		}
+		for other, y := range m.xrs {
+			if held != nil && sameTurn(held, y.held) {
+				m.t.Fatalf("%s and %s have the turn %v", name, other, held)
+			}
+		}
+		if held == nil && time.Since(x.routineAt) == maxRoutineWait {
+			m.longWaits++
+		}
+		duration := time.Duration(1+m.random.IntN(6)) * modelTick
+		if held != nil {
+			duration *= 3 // XRs must wait for the turn most of the time.
+		}
+		*x = modelXR{held: held, endAt: time.Now().Add(duration)}
+	}
+}
+
+func sameTurn(a, b *Turn) bool { return a == b || a != nil && b != nil && *a == *b }
+
+func (m *model) finish(name string, x *modelXR) {
+	key := keyOf(name)
+	switch choice := m.random.IntN(10); {
+	case choice < 6 && x.held == nil:
+		turn := Turn{}
+		if m.random.IntN(4) == 0 {
+			turn.Namespace = key.Namespace
+		}
+		m.Yield(key, turn)
+		m.request(x, time.Now())
+		if !x.deleted {
+			x.awaited = &turn
+			x.startBy = time.Now().Add(turnBound)
+		}
+	case choice == 6:
+		m.AddWithOpts(priorityqueue.AddOpts{RateLimited: true}, requestOf(name))
+		m.request(x, time.Now().Add(maxModelBackoff))
+	case choice == 7:
+		m.AddAfter(requestOf(name), 10*time.Second)
+		m.request(x, time.Now().Add(10*time.Second))
+	case choice == 8 && m.random.IntN(20) == 0:
+		m.ExtendTurn(key)
+	}
+	x.endAt = time.Time{}
+	x.held = nil
+	m.Done(requestOf(name))
+}
