@@ -82,6 +82,7 @@ type fixture struct {
 	// cached, if set, is returned instead of the stored XR.
 	cached         *unstructured.Unstructured
 	trigger        *engine.Cause
+	priority       int
 	circuit        engine.Circuit
 	turns          *turnTaker
 	outcomes       []engine.Outcome
@@ -239,6 +240,7 @@ func (f *fixture) Wrote(*unstructured.Unstructured) { f.lag = 0 }
 func (f *fixture) Circuit() engine.Circuit                       { return f.circuit }
 func (f *fixture) Turns() *turnTaker                             { return f.turns }
 func (f *fixture) IsBulk() bool                                  { return false }
+func (f *fixture) Priority() int                                 { return f.priority }
 func (f *fixture) ThrottleDelay() time.Duration                  { return f.circuit.Wait }
 func (f *fixture) MarkTracked()                                  { f.settled++ }
 func (f *fixture) Epoch() uint64                                 { return 1 }

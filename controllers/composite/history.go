@@ -12,6 +12,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
@@ -40,6 +41,13 @@ func describeTrigger(cause *engine.Cause, last refreshState, refresh model.Refre
 		trigger.Reason = queryv1alpha1.TriggerDeleted
 	}
 	return trigger
+}
+
+func describePriority(priority int) queryv1alpha1.Priority {
+	if priority == queue.Urgent {
+		return queryv1alpha1.PriorityUrgent
+	}
+	return queryv1alpha1.PriorityBulk
 }
 
 // requeueReason infers why the work queue released an XR for which there was no event.

@@ -12,6 +12,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
@@ -48,6 +49,20 @@ func TestHistoryTriggers(t *testing.T) {
 	f.state.Release()
 	if got := store.Reconciles(uid); len(got) != 0 {
 		t.Errorf("a deleted XR has %d reconciles", len(got))
+	}
+}
+
+func TestHistoryHasThePriority(t *testing.T) {
+	f, store := newFixture(t), history.NewStore(history.DefaultBytes, history.NewMetrics(nil))
+	config := f.reconciler.config
+	config.History.Store = store
+	f.reconciler = newReconciler(config, f)
+	for priority, want := range map[int]queryv1alpha1.Priority{queue.Urgent: queryv1alpha1.PriorityUrgent, queue.Bulk: queryv1alpha1.PriorityBulk} {
+		f.priority = priority
+		f.mustReconcile(t)
+		if got := store.Reconciles(f.app().GetUID())[0].Priority; got != want {
+			t.Errorf("got priority %q, want %q", got, want)
+		}
 	}
 }
 

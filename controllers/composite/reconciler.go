@@ -77,6 +77,7 @@ type reconcileHandle interface {
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
 	IsBulk() bool
+	Priority() int
 	Turns() *turnTaker
 	Fail()
 	Forget()
@@ -126,7 +127,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if request.Partial {
 		handle.Fail() // only once, because a second call would drop what preceded the first
 	}
-	recording.End(historyOutcome(&request.Values, o))
+	recorded := historyOutcome(&request.Values, o)
+	recorded.Priority = describePriority(handle.Priority())
+	recording.End(recorded)
 	return r.finish(handle, state, request, o, cause != nil)
 }
 

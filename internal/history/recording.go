@@ -66,9 +66,10 @@ func (r Recorder) Forget(xr types.UID) {
 	}
 }
 
-// An Outcome holds the fields of a v1alpha1.Reconcile that are known only at its end.
+// An Outcome holds the fields of a v1alpha1.Reconcile that are recorded at its end.
 type Outcome struct {
 	Result, Revision string
+	Priority         v1alpha1.Priority
 	// The query API returns Error to every user who can read the XR. The caller limits its length.
 	Error string
 }
@@ -85,6 +86,7 @@ func (r *Recording) End(outcome Outcome) {
 	reconcile.Duration = r.root.elapsed()
 	reconcile.Result = outcome.Result
 	reconcile.Revision = outcome.Revision
+	reconcile.Priority = outcome.Priority
 	reconcile.Error = outcome.Error
 	if span := r.root.span; span != nil {
 		reconcile.TraceID = span.SpanContext().TraceID().String()

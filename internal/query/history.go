@@ -94,6 +94,9 @@ func visibleReconciles(ctx context.Context, caller *Caller, xr v1alpha1.ObjectRe
 		if err := redactReconcile(ctx, caller, xr.Namespace, &r); err != nil {
 			return nil, err
 		}
+		if !clusterWide {
+			r.Priority = "" // It depends on the number of XRs that an event concerns, in all namespaces.
+		}
 		if r.Trigger != hiddenTrigger || !history.ChangedNothing(&r) {
 			visible = append(visible, r)
 		}
@@ -122,6 +125,9 @@ func redactReconcile(ctx context.Context, caller *Caller, namespace string, r *v
 		return nil
 	}
 	hidden, err := hideUnreadable(ctx, caller, &r.Trigger.Object)
+	if hidden {
+		r.Priority = "" // It depends on how the object changed, and on which client wrote it.
+	}
 	if hidden && trigger.Namespace != "" && trigger.Namespace != namespace {
 		// Even the kind and the type of event would describe another tenant's objects.
 		r.Trigger = hiddenTrigger

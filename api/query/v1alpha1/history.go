@@ -38,6 +38,9 @@ type Reconcile struct {
 	StartTime metav1.MicroTime `json:"startTime"`
 	Duration  metav1.Duration  `json:"duration"`
 	Trigger   Trigger          `json:"trigger"`
+	// Priority is the one with which the reconcile left the queue. It is empty if the caller cannot
+	// list the XRs of all namespaces, or cannot read the trigger's object.
+	Priority Priority `json:"priority,omitempty"`
 	// Revision is the name of the CompositionRevision, if one was selected.
 	Revision string `json:"revision,omitempty"`
 	// Steps are in pipeline order, and end at the first failure.
@@ -54,6 +57,17 @@ type Reconcile struct {
 	// TraceID is set if an OpenTelemetry trace was sampled.
 	TraceID string `json:"traceID,omitempty"`
 }
+
+// A Priority orders the reconciles that are due.
+type Priority string
+
+// Values of Priority.
+const (
+	// PriorityUrgent is for a user's change, and for events that concern few XRs.
+	PriorityUrgent Priority = "Urgent"
+	// PriorityBulk is for all other work, such as a fan-out, a timer or a retry.
+	PriorityBulk Priority = "Bulk"
+)
 
 // A TriggerReason says why a reconcile started.
 type TriggerReason string

@@ -58,6 +58,7 @@ func (o *options) printReconcile(r v1alpha1.Reconcile, now time.Time) {
 	fmt.Fprintf(o.Out, "%s (%s ago)  %s in %s\n",
 		r.StartTime.UTC().Format(time.RFC3339), age, o.Colorize(resultColor(r), r.Result), formatDuration(r.Duration))
 	o.printField("Trigger:", describeTrigger(r.Trigger))
+	o.printField("Priority:", string(r.Priority))
 	o.printField("Revision:", r.Revision)
 	o.printField("Steps:", describeSteps(r.Steps)...)
 	o.printField("Writes:", describeWrites(r)...)

@@ -5,6 +5,7 @@ package why
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +19,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/golden"
 )
 
-func TestPrint(t *testing.T) {
+// printedAt is the time of the command.
+var printedAt = time.Date(2026, 1, 2, 3, 5, 0, 0, time.UTC)
+
+func readHistory(t *testing.T) *v1alpha1.HistoryStatus {
+	t.Helper()
 	data, err := os.ReadFile("testdata/history.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -27,6 +32,11 @@ func TestPrint(t *testing.T) {
 	if err := yaml.UnmarshalStrict(data, &history); err != nil {
 		t.Fatal(err)
 	}
+	return &history
+}
+
+func TestPrint(t *testing.T) {
+	history := readHistory(t)
 	cases := map[string]struct {
 		output, noColor string
 		reconciles      int
@@ -44,12 +54,34 @@ func TestPrint(t *testing.T) {
 			streams, _, stdout, stderr := genericiooptions.NewTestIOStreams()
 			o := &options{Options: cli.NewOptions(streams), output: tc.output}
 			shown := &v1alpha1.HistoryStatus{XR: history.XR, Reconciles: history.Reconciles[:tc.reconciles]}
-			if err := o.print(shown, nil, time.Date(2026, 1, 2, 3, 5, 0, 0, time.UTC)); err != nil {
+			if err := o.print(shown, nil, printedAt); err != nil {
 				t.Fatal(err)
 			}
 			golden.Assert(t, name, stdout.String()+stderr.String())
 		})
 	}
+}
+
+func TestSampleInTheGuide(t *testing.T) {
+	const guide = "../../../docs/plugin/kubectl-plugin.md"
+	const command = "$ kubectl crosswatch why app/shop -n team --limit 1\n"
+	page, err := os.ReadFile(guide)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sample := regexp.MustCompile(regexp.QuoteMeta(command) + "[^`]*")
+	if !sample.Match(page) {
+		t.Fatalf("%s has no sample of %q", guide, command)
+	}
+	t.Setenv("NO_COLOR", "1")
+	history := readHistory(t)
+	history.Reconciles = history.Reconciles[:1]
+	streams, _, stdout, _ := genericiooptions.NewTestIOStreams()
+	o := &options{Options: cli.NewOptions(streams), output: "default"}
+	if err := o.print(history, nil, printedAt); err != nil {
+		t.Fatal(err)
+	}
+	golden.AssertFile(t, guide, sample.ReplaceAllLiteralString(string(page), command+stdout.String()))
 }
 
 func TestWaitForTheTurnIsNoError(t *testing.T) {

@@ -84,7 +84,7 @@ func TestWhy(t *testing.T) {
 	admin, tenant := newWhyUsers(env, "journals")
 	const shop = "journal/shop"
 
-	admin.waitFor(cli.ExitOK, `Journal/shop \S+ was created`, shop)
+	admin.waitFor(cli.ExitOK, `Journal/shop \S+ was created.*\n +Priority: Urgent`, shop)
 	admin.waitFor(cli.ExitOK, `Create Gadget/private-gadget .*\n +Update status of Journal/shop`, shop)
 	admin.waitFor(cli.ExitOK, `(?s)^Reconciles of Journal/shop.* is controlled by Journal/shop`, "gadget/private-gadget")
 	tenant.waitFor(cli.ExitFailure, `forbidden`, "gadget/private-gadget")
@@ -110,7 +110,7 @@ func TestWhy(t *testing.T) {
 	set("invalid")
 	admin.waitFor(cli.ExitOK, `(?s)private-gadget [^\n]*failed \(.*Error: [^\n]*private-field`, shop)
 	output := tenant.waitFor(cli.ExitOK, `cannot write an object that you are not allowed to read`, shop, "-o=json")
-	for _, hidden := range []string{"private", "ConfigMap", other.Namespace} {
+	for _, hidden := range []string{"private", "ConfigMap", "priority", other.Namespace} {
 		if strings.Contains(output, hidden) {
 			t.Errorf("the tenant sees %q:\n%s", hidden, output)
 		}

@@ -6,6 +6,7 @@ reconciles:
     startTime: "2026-01-02T03:04:48.000000Z"
     duration: 21.43ms
     trigger: {reason: Changed, delay: 310us, object: {apiVersion: v1, kind: ConfigMap, namespace: team, name: settings}}
+    priority: Urgent
     revision: apps-5d2f1c9
     steps:
       - {name: defaults, function: function-environment-configs, duration: 120us, cacheHits: 1}
@@ -19,6 +20,7 @@ reconciles:
     startTime: "2026-01-02T03:01:00.000000Z"
     duration: 2.3456s
     trigger: {reason: ResponseExpired}
+    priority: Bulk
     steps:
       - {name: render, function: function-go-templating, duration: 2.3s, calls: 2, failed: true}
     result: fatal
