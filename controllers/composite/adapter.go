@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -89,7 +90,7 @@ func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference
 // requiredReader returns the reader of a requirement whose reference has the namespace that is read.
 func (h handleAdapter) requiredReader(informer *store.Informer, r dependency.Requirement) referenceReader {
 	reader := referenceReader{Informer: informer, handle: h, reference: r.Reference}
-	if isSelector(r) {
+	if composer.IsSelector(r) {
 		h.turns.selectors = append(h.turns.selectors, r.Reference)
 		reader.consistent = h.turns.held != nil
 	}

@@ -50,15 +50,11 @@ func newTurnTaker(held *queue.Turn, required func() []dependency.Requirement) *t
 	t.results = map[string][]*unstructured.Unstructured{}
 	t.selectedKinds = sets.New[schema.GroupKind]()
 	for _, r := range required() {
-		if isSelector(r) {
+		if composer.IsSelector(r) {
 			t.selectedKinds.Insert(r.Reference.GVK.GroupKind())
 		}
 	}
 	return t
-}
-
-func isSelector(r dependency.Requirement) bool {
-	return r.Reference.Name == "" && r.From != dependency.Schema
 }
 
 func (t *turnTaker) Selectors() []dependency.Reference { return t.selectors }

@@ -30,6 +30,25 @@ type Turns interface {
 	Request(namespace string) bool
 }
 
+// IsSelector reports whether the requirement is a selector.
+func IsSelector(r dependency.Requirement) bool {
+	return r.Reference.Name == "" && r.From != dependency.Schema
+}
+
+// TakesTurn reports whether a write of the plan needs a turn, or would if its object were not up to
+// date. See Turns for the selectors.
+func TakesTurn(v *model.Values, selectors []dependency.Reference) bool {
+	if !v.Job.XRD.TakesTurns() {
+		return false
+	}
+	if len(v.Desired.Status.Fields) > 0 && len(selecting(selectors, v.Job.XR.Unstructured)) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(v.Plan.Applied(), func(res *model.Resource) bool {
+		return len(selecting(selectors, res.Object, v.Observed.ObservedAt(res.Ref))) > 0
+	})
+}
+
 // checkTurn returns model.ErrYielded if the plan allocates, and the reconcile lacks the turn for that.
 // It makes no write.
 func checkTurn(ctx context.Context, r *Request) error {

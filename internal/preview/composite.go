@@ -167,6 +167,7 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 		return err
 	}
 	b.listProtected(t)
+	b.takesTurn = composer.TakesTurn(t, b.selectors)
 	if out := &t.Desired.Pipeline; len(out.Withheld) > 0 || out.PartlyWithheld { // Its functions would receive less than from Crossplane.
 		return errors.Join(err, errors.New("a requirement has no namespace, and its matches outside the XR's namespace would be withheld: "+
 			"make the function select the XR's namespace, or declare the requirement in the Composition"))

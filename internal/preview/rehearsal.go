@@ -62,8 +62,25 @@ func (s *Service) Rehearse(ctx context.Context, takeover Takeover, progress Prog
 	if err != nil {
 		return Result{}, err
 	}
-	out.XRs = append(out.XRs, diffsOf(current.previewAll(ctx, trees, progress))...)
+	results := current.previewAll(ctx, trees, progress)
+	out.XRs = append(out.XRs, diffsOf(results)...)
+	out.Warnings = append(out.Warnings, turnWarnings(results)...)
 	return out, ctx.Err()
+}
+
+// turnWarnings returns one line for each XRD whose XRs would take turns.
+func turnWarnings(results []xrResult) (warnings []string) {
+	xrds := sets.New[string]()
+	for i := range results {
+		if name := results[i].turnOf; name != "" {
+			xrds.Insert(name)
+		}
+	}
+	for _, name := range sets.List(xrds) {
+		warnings = append(warnings, fmt.Sprintf("the XRs of XRD %q would take turns to write the objects that they select: "+
+			"if they do not compete, annotate it with %s=%s", name, v1.AnnotationReconcileMode, v1.ReconcileModeParallel))
+	}
+	return warnings
 }
 
 // reviseCompositions proposes each Composition whose latest revision the operator would replace.

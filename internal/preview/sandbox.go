@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -66,6 +67,10 @@ type Sandbox struct {
 	requiredKinds []schema.GroupKind
 	// requirements are those of the pipeline's last run.
 	requirements []dependency.Requirement
+	// selectors are those that the reconcile has read; see composer.Turns.
+	selectors []dependency.Reference
+	// takesTurn is true if the XR would take a turn to allocate. Only a rehearsal sets it.
+	takesTurn bool
 	// recreated has the desired objects that Crossplane would create again after it has deleted them.
 	recreated []*unstructured.Unstructured
 
@@ -124,6 +129,14 @@ func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeli
 	}
 	if err := b.walk.barrier.await(ctx, informer, namespace, r.Reference); err != nil {
 		return nil, err
+	}
+	if composer.IsSelector(r) {
+		selector := r.Reference
+		selector.Namespace = namespace
+		if !informer.Kind().Namespaced {
+			selector.Namespace = ""
+		}
+		b.selectors = append(b.selectors, selector)
 	}
 	objects := reader{informer, b.walk.overlay, b.walk.secrets}
 	if confinedTo == "" {

@@ -40,6 +40,8 @@ type xrResult struct {
 	losingKeys []rollout.Deletion
 	// governed is Sandbox.governed.
 	governed string
+	// turnOf names the XRD whose turn the XR would take, if any. Only a rehearsal sets it.
+	turnOf string
 	// The remaining fields are set only in a diff. See write for writes and lineage.
 	writes       overlay
 	lineage      []objectKey
@@ -229,6 +231,9 @@ func (w *walk) commit(ctx context.Context, box *Sandbox, r *xrResult) (changed [
 	r.Skipped = box.skipped
 	r.Protected = box.protected
 	r.governed = box.governed
+	if box.takesTurn {
+		r.turnOf = box.Definition.Name
+	}
 	if box.deletions != nil {
 		r.facts = box.deletions.Facts
 	}

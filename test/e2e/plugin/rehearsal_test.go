@@ -17,6 +17,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -434,4 +435,40 @@ func (c *crossplaneCluster) kubectl(args ...string) {
 	c.t.Helper()
 	_, err := c.plane.Kubectl(c.t.Context(), args...)
 	framework.Must(c.t, err)
+}
+
+func TestRehearsalNamesTheXRDsThatTakeTurns(t *testing.T) {
+	t.Parallel()
+	c := startRehearsalCluster(t)
+	predecessor := c.startOperator()
+	c.eventually("apply", "--server-side", "-f", "testdata/rehearsal.yaml")
+	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "apps,databases", "--all")
+	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "app/nested")
+	predecessor.Stop()
+
+	// expect lets all XRs select the objects. Only Apps compose ConfigMaps, and the XDatabases have a status.
+	expect := func(selector respond.Selector, want ...string) {
+		t.Helper()
+		c.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			rsp, err := rehearsalFunction(req)
+			respond.Require(rsp, "selected", selector)
+			return rsp, err
+		})
+		out := c.rehearse(cli.ExitOK, "")
+		var got []string
+		for _, match := range regexp.MustCompile(`XRD "(\w+)\.shop\.example\.org" would take turns`).FindAllStringSubmatch(out, -1) {
+			got = append(got, match[1])
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("with the selector %+v, got the XRDs %q, want %q:\n%s", selector, got, want, out)
+		}
+	}
+	c.serveKubelet()
+	c.setEndpoint("dns:///render.crossplane-system:9443")
+	configMaps := respond.Selector{APIVersion: "v1", Kind: "ConfigMap", Namespace: "shop"}
+	expect(configMaps, "apps")
+	expect(respond.Selector{APIVersion: "v1", Kind: "ConfigMap", Namespace: "default"})
+	expect(respond.Selector{APIVersion: "shop.example.org/v1", Kind: "XDatabase"}, "xdatabases")
+	c.kubectl("annotate", "xrd", "apps.shop.example.org", v1.AnnotationReconcileMode+"="+v1.ReconcileModeParallel)
+	expect(configMaps)
 }
