@@ -78,7 +78,7 @@ func parsePlatformOptions(args []string) (o platformOptions, err error) {
 	flags.IntVar(&o.width, "width", 1000, "Number of resources of the wide XR.")
 	flags.IntVar(&o.crds, "crd-count", 442, "Number of CRDs of the large provider.")
 	flags.DurationVar(&o.limit, "limit", 2*time.Minute, "Time limit of each phase of the chain, wide and scheduler workloads.")
-	flags.StringVar(&o.variant, "variant", "", "Variant of the scheduler workload: reactTo, minInterval or example.")
+	flags.StringVar(&o.variant, "variant", "", "Variant of the scheduler workload: lean, reactTo, minInterval or example.")
 	flags.StringVar(&o.unthrottled, "unthrottled", "", "Package of a provider-nop without a client rate limit, for that cluster.")
 	crdDir := flags.String("crds", "", "Directory of YAML files with one CRD each. If empty, the CRDs are generated.")
 	if err := flags.Parse(args); err != nil {

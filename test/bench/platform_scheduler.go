@@ -41,9 +41,10 @@ var (
 	inferenceClusters = &subject{kind: "InferenceCluster", resource: inference.WithResource("inferenceclusters")}
 )
 
-// A schedulerVariant modifies the scheduler workload. Crossplane can run only the zero value.
+// A schedulerVariant modifies the scheduler workload. Only the zero value is compared with Crossplane.
 type schedulerVariant struct {
 	example bool          // whether the example's function replaces the template
+	lean    bool          // whether placed XRs stop requiring the clusters and replicas
 	policy  string        // one field of a WatchPolicy's spec, in YAML
 	delay   time.Duration // how long that policy can delay a reconcile
 }
@@ -53,6 +54,7 @@ var schedulerVariants = map[string]schedulerVariant{
 	"reactTo":     {policy: "reactTo: [.status.gpus, .spec.clusterName, .spec.gpus]"},
 	"minInterval": {policy: "minInterval: " + minInterval.String(), delay: minInterval},
 	"example":     {example: true},
+	"lean":        {lean: true},
 }
 
 // schedulerRun measures XRs that each require all clusters and all replicas.
@@ -104,6 +106,9 @@ func (s *schedulerRun) install(ctx context.Context) error {
 	composition := "test/bench/testdata/scheduler.yaml"
 	if s.example {
 		composition = example + "composition.yaml"
+	}
+	if s.lean {
+		composition = "test/bench/testdata/scheduler-lean.yaml"
 	}
 	files := []string{
 		"test/bench/testdata/scheduler-access.yaml", example + "inferencecluster.yaml", example + "modelreplica.yaml",

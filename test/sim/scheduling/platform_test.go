@@ -38,6 +38,8 @@ type platform struct {
 	// kind is that of the deployments: an XR kind or a claim kind.
 	kind  schema.GroupVersionKind
 	parts string // the Composition of partKind
+	// lean gives new deployments a size, which selects scheduleLean.
+	lean bool
 }
 
 // newPlatform serves one function for all kinds. wrap may be nil.
@@ -88,6 +90,8 @@ func (p *platform) compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRespo
 	rsp := respond.To(req)
 	xr := respond.Observed(req)
 	switch {
+	case text(xr, "spec", "size") != "":
+		p.scheduleLean(req, rsp)
 	case text(xr, "spec", "replicas") != "":
 		p.schedule(req, rsp)
 	case text(xr, "spec", "capacity") != "":
@@ -135,6 +139,47 @@ func (p *platform) schedule(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionR
 	}
 }
 
+// scheduleLean is like schedule, but requires the replicas only to create, move or resize one. A
+// replica for whose new size there is no room keeps its old one.
+func (p *platform) scheduleLean(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) {
+	respond.Require(rsp, "clusters", selectorOf(partKind, p.labels("cluster")))
+	clusters, hasClusters := respond.Required(req, "clusters")
+	if !hasClusters {
+		return
+	}
+	replicas, _ := respond.Required(req, "replicas")
+	capacity, free := capacities(clusters, replicas)
+	size := number(respond.Observed(req), "spec", "size")
+	for i := range number(respond.Observed(req), "spec", "replicas") {
+		name := fmt.Sprint(nameOf(req), "-", i)
+		observed, _ := respond.ObservedComposed(req, name)
+		cluster := text(observed, "spec", "cluster")
+		read := number(observed, "spec", "readCapacity")
+		units := number(observed, "spec", "units")
+		if capacity[cluster] == 0 {
+			cluster = firstThatFits(free, size)
+			units = 0
+		}
+		if units != size {
+			respond.Require(rsp, "replicas", selectorOf(partKind, p.labels("replica")))
+			if growth := size - units; growth < 0 || growth <= free[cluster] {
+				free[cluster] -= max(growth, 0)
+				read = capacity[cluster]
+				units = size
+			}
+		}
+		if cluster == "" {
+			respond.Ready(rsp, fnv1.Ready_READY_FALSE)
+			continue
+		}
+		spec := object{"cluster": cluster, "readCapacity": strconv.Itoa(read), "units": strconv.Itoa(units)}
+		desire(req, rsp, name, p.part("replica", name, spec))
+	}
+}
+
+// unitsOf returns how much of its place an object takes.
+func unitsOf(obj object) int { return max(1, number(obj, "spec", "units")) }
+
 func capacities(clusters, replicas []object) (total, free map[string]int) {
 	total = map[string]int{}
 	for _, cluster := range clusters {
@@ -142,14 +187,16 @@ func capacities(clusters, replicas []object) (total, free map[string]int) {
 	}
 	free = maps.Clone(total)
 	for _, replica := range replicas {
-		free[text(replica, "spec", "cluster")]--
+		free[text(replica, "spec", "cluster")] -= unitsOf(replica)
 	}
 	return total, free
 }
 
-func firstWithRoom(free map[string]int) string {
+func firstWithRoom(free map[string]int) string { return firstThatFits(free, 1) }
+
+func firstThatFits(free map[string]int, size int) string {
 	for _, name := range slices.Sorted(maps.Keys(free)) {
-		if free[name] > 0 {
+		if free[name] >= size {
 			return name
 		}
 	}
@@ -171,7 +218,11 @@ func (p *platform) addCluster(name string, capacity int) *unstructured.Unstructu
 }
 
 func (p *platform) deploy(name string, replicas int) *unstructured.Unstructured {
-	return p.CreateXR(p.kind, name, object{"replicas": strconv.Itoa(replicas)})
+	spec := object{"replicas": strconv.Itoa(replicas)}
+	if p.lean {
+		spec["size"] = "1"
+	}
+	return p.CreateXR(p.kind, name, spec)
 }
 
 func (p *platform) list(role string) (objects []object) {

@@ -30,8 +30,8 @@ const steps = 12
 
 var allFaults = slices.Concat(framework.Delays, framework.Failures)
 
-// watchPool replays every stored version of the objects with the labels. An object occupies the
-// place in its field, if that is set. The result lists each allocation that has exceeded its limit.
+// watchPool replays every stored version of the objects with the labels. An object takes its units
+// of the place in its field, if that is set. The result lists each allocation that has exceeded its limit.
 func watchPool(env *framework.Env, kind schema.GroupVersionKind, labels map[string]string, limit func(object) int, field ...string) (violations func() []string) {
 	changes := env.WatchChanges(kind, client.InNamespace(""), client.MatchingLabels(labels))
 	env.T.Cleanup(changes.Stop)
@@ -39,6 +39,7 @@ func watchPool(env *framework.Env, kind schema.GroupVersionKind, labels map[stri
 	var replaying sync.WaitGroup
 	replaying.Go(func() {
 		places := map[string]string{}
+		units := map[string]int{}
 		used := map[string]int{}
 		for event := range changes.ResultChan() {
 			obj, ok := event.Object.(*unstructured.Unstructured)
@@ -51,10 +52,13 @@ func watchPool(env *framework.Env, kind schema.GroupVersionKind, labels map[stri
 				place = ""
 			}
 			places[obj.GetName()] = place
-			used[before]--
-			used[place]++
-			if place != "" && place != before && used[place] > limit(obj.Object) {
-				found = append(found, fmt.Sprintf("%s is number %d of %d in %s", obj.GetName(), used[place], limit(obj.Object), place))
+			unitsBefore := units[obj.GetName()]
+			units[obj.GetName()] = unitsOf(obj.Object)
+			used[before] -= unitsBefore
+			used[place] += unitsOf(obj.Object)
+			takesMore := place != before || unitsOf(obj.Object) > unitsBefore
+			if place != "" && takesMore && used[place] > limit(obj.Object) {
+				found = append(found, fmt.Sprintf("with %s, %d of %d are used in %s", obj.GetName(), used[place], limit(obj.Object), place))
 			}
 		}
 	})
@@ -95,6 +99,11 @@ func playScheduler(p *platform, random *rand.Rand) []string {
 	p.Settle()
 	clusters := []*unstructured.Unstructured{p.addCluster("a", 2), p.addCluster("b", 1), p.addCluster("c", 0)}
 	disturbed(p.Env, random, func(int) {
+		if p.lean {
+			for range 3 {
+				p.MergePatch(pick(random, deployments), `{"spec":{"size":"%d"}}`, 1+random.IntN(3))
+			}
+		}
 		switch random.IntN(6) {
 		case 0:
 			arrive(3)
@@ -112,22 +121,53 @@ func playScheduler(p *platform, random *rand.Rand) []string {
 	})
 	p.WaitAtRest()
 	p.Eventually("no deployment to wait for which there is room", func() (bool, string) {
-		wanted := 0
-		for _, deployment := range deployments {
-			wanted += number(deployment.Object, "spec", "replicas")
-		}
-		replicas := p.list("replica")
-		capacity, free := capacities(p.list("cluster"), replicas)
-		isDrained := func(replica object) bool { return capacity[text(replica, "spec", "cluster")] == 0 }
-		done := len(replicas) == wanted || firstWithRoom(free) == ""
-		return done && !slices.ContainsFunc(replicas, isDrained), fmt.Sprintf("%d of %d replicas, and the free places %v", len(replicas), wanted, free)
+		problem := p.findUnserved(deployments)
+		return problem == "", problem
 	})
 	return violations()
+}
+
+// findUnserved describes a replica that the scheduler has yet to create, move, resize or delete, if any.
+func (p *platform) findUnserved(deployments []*unstructured.Unstructured) string {
+	missing := map[string]int{} // the sizes of the replicas, by name
+	for _, deployment := range deployments {
+		for i := range number(deployment.Object, "spec", "replicas") {
+			missing[fmt.Sprint(deployment.GetName(), "-", i)] = max(1, number(deployment.Object, "spec", "size"))
+		}
+	}
+	replicas := p.list("replica")
+	capacity, free := capacities(p.list("cluster"), replicas)
+	for _, replica := range replicas {
+		name := text(replica, "metadata", "name")
+		cluster := text(replica, "spec", "cluster")
+		growth := missing[name] - unitsOf(replica)
+		canResize := growth < 0 || growth > 0 && growth <= free[cluster]
+		if canResize || capacity[cluster] == 0 {
+			return fmt.Sprintf("%s takes %d instead of %d in %s, with the free places %v", name, unitsOf(replica), missing[name], cluster, free)
+		}
+		delete(missing, name)
+	}
+	for name, size := range missing {
+		if firstThatFits(free, size) != "" {
+			return fmt.Sprintf("%s needs %d of the free places %v", name, size, free)
+		}
+	}
+	return ""
 }
 
 func TestPlacementsFitTheCapacityThatTheyRead(t *testing.T) {
 	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand) {
 		for _, violation := range playScheduler(newPlatform(t, kind, nil), random) {
+			t.Error(violation)
+		}
+	})
+}
+
+func TestLeanPlacementsAndResizesFitTheCapacityThatTheyRead(t *testing.T) {
+	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand) {
+		p := newPlatform(t, kind, nil)
+		p.lean = true
+		for _, violation := range playScheduler(p, random) {
 			t.Error(violation)
 		}
 	})

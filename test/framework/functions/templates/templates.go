@@ -24,15 +24,46 @@ import (
 // annotationName holds a resource's name in the desired state. It is removed from the object.
 const annotationName = "gotemplating.fn.crossplane.io/composition-resource-name"
 
-// annotationReady marks a resource as ready if it is "True". It is removed from the object.
+// annotationReady marks a resource as ready if it is "True", and the XR as not ready if it is "False".
+// It is removed from the object.
 const annotationReady = "gotemplating.fn.crossplane.io/ready"
+
+// metaAPIVersion is that of the documents that are not resources.
+const metaAPIVersion = "meta.gotemplating.fn.crossplane.io/v1alpha1"
 
 var helpers = template.FuncMap{
 	"randAlphaNum": rand.String,
 	"add1":         func(n int) int { return n + 1 },
-	"int":          func(n float64) int { return int(n) },
+	"sub":          func(a, b any) int { return toInt(a) - toInt(b) },
+	"int":          toInt,
+	"dig":          dig,
 	"quote":        strconv.Quote,
 	"b64enc":       func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) },
+	"getExtraResources": func(request map[string]any, name string) []any {
+		items, _ := dig("requiredResources", name, "items", nil, request).([]any)
+		return items
+	},
+}
+
+// toInt converts a number of the request or of the template.
+func toInt(number any) int {
+	if n, ok := number.(float64); ok {
+		return int(n)
+	}
+	n, _ := number.(int)
+	return n
+}
+
+// dig takes the keys of a path, a default and a map.
+func dig(args ...any) any {
+	keys, fallback, value := args[:len(args)-2], args[len(args)-2], args[len(args)-1]
+	for _, key := range keys {
+		fields, _ := value.(map[string]any)
+		if value = fields[fmt.Sprint(key)]; value == nil {
+			return fallback
+		}
+	}
+	return value
 }
 
 // Input is the function's input in a pipeline step.
@@ -55,11 +86,20 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return rsp, nil
 	}
 	for _, object := range objects {
+		if object["apiVersion"] == metaAPIVersion && object["kind"] == "ExtraResources" {
+			if err := require(rsp, object["requirements"]); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		metadata, _ := object["metadata"].(map[string]any)
 		annotations, _ := metadata["annotations"].(map[string]any)
 		name, _ := annotations[annotationName].(string)
 		if status, ok := object["status"].(map[string]any); ok && name == "" && object["kind"] == respond.Observed(req)["kind"] {
 			respond.Status(rsp, status)
+			if annotations[annotationReady] == "False" {
+				respond.Ready(rsp, fnv1.Ready_READY_FALSE)
+			}
 			continue
 		}
 		if name == "" {
@@ -75,6 +115,26 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		respond.Desire(rsp, name, object, ready)
 	}
 	return rsp, nil
+}
+
+// require adds the requirements of an ExtraResources document. It supports only labels.
+func require(rsp *fnv1.RunFunctionResponse, requirements any) error {
+	raw, err := json.Marshal(requirements)
+	if err != nil {
+		return err
+	}
+	var selectors map[string]struct {
+		APIVersion  string            `json:"apiVersion"`
+		Kind        string            `json:"kind"`
+		MatchLabels map[string]string `json:"matchLabels"`
+	}
+	if err := yaml.UnmarshalStrict(raw, &selectors); err != nil {
+		return fmt.Errorf("cannot read the requirements: %w", err)
+	}
+	for name, s := range selectors {
+		respond.Require(rsp, name, respond.Selector{APIVersion: s.APIVersion, Kind: s.Kind, Labels: s.MatchLabels})
+	}
+	return nil
 }
 
 func render(text string, req *fnv1.RunFunctionRequest) ([]map[string]any, error) {
