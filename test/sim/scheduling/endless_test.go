@@ -214,6 +214,9 @@ func TestTrialSeesALateFailureDuringEndlessAllocations(t *testing.T) {
 		"ConsumerFails":          {"consumer", "True", "False"},
 		"ConsumerLosesReadiness": {"consumer", "False", "True"},
 	} {
+		if testing.Short() && name != "ReplicaLosesReadiness" {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {
 				const settling = 10 * time.Second
