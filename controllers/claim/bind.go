@@ -95,7 +95,7 @@ func generateName(claim string) string {
 func (s *scope) formerComposite(ctx context.Context, current string) (name string, err error) {
 	selector, err := labels.ValidatedSelectorFromSet(claimLabels(s.claim))
 	if err != nil || s.claim.GetGeneration() == 1 {
-		return "", nil //nolint:nilerr // No XR can have an invalid label.
+		return "", nil // No XR can have an invalid label.
 	}
 	// An XR that was last bound before the claim existed is an orphan of a deleted claim.
 	latest := s.claim.GetCreationTimestamp().Time
