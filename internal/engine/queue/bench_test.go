@@ -5,6 +5,7 @@ package queue
 
 import (
 	"fmt"
+	"strconv"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ import (
 func BenchmarkFanOut(b *testing.B) {
 	perXR := map[int]float64{}
 	for _, size := range []int{1_000, 100_000} {
-		b.Run(fmt.Sprint(size), func(b *testing.B) {
+		b.Run(strconv.Itoa(size), func(b *testing.B) {
 			keys := make([]types.NamespacedName, size)
 			for i := range keys {
 				keys[i] = keyOf(fmt.Sprintf("tenant-%d/xr-%d", i%100, i))
