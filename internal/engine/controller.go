@@ -126,8 +126,8 @@ type objectState struct {
 	skipsPipeline bool
 	// skipsBursts is true if events must not wait for others until the next reconcile starts.
 	skipsBursts bool
-	// selects is the Outcome.Selects of the last reconcile.
-	selects bool
+	// mayPark is true if the last reconcile allows routine events to wait for a turn.
+	mayPark bool
 	// finished is true once a reconcile has ended without being aborted.
 	finished bool
 	// yielded is true from a reconcile that yields until one ends without being aborted.

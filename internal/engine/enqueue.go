@@ -97,7 +97,8 @@ func (c *Controller) eventsOf(cause *Cause, xrs []types.NamespacedName) []addres
 		state, known := c.states[event.xr]
 		c.countEventLocked(state, cause, now)
 		if known {
-			event.Selects = state.selects
+			mayBeSetback := cause.partial && cause.isOwnedBy(event.xr)
+			event.MayPark = state.mayPark && !mayBeSetback
 			event.IntervalLeft = state.minIntervalDelay(cause, now)
 			event.BreakerDelay = state.breakerDelay(cause, now)
 			if !state.skipsBursts {
@@ -126,6 +127,7 @@ func (c *Controller) causeOnDependency(kind schema.GroupVersionKind, event *stor
 		cause.forOwner = queue.Setback
 	case c.bursts.Classify == nil, old != nil && event.Current.Partial():
 		cause.forOwner = queue.Composed // The omitted fields may have changed in any way.
+		cause.partial = true
 	default:
 		cause.forOwner = c.bursts.Classify(old, current)
 	}

@@ -123,6 +123,28 @@ func TestSkipBurstsMakesTheNextEventDueAtOnce(t *testing.T) {
 	}
 }
 
+func TestEventMayNotBeParkedIfItsXRMustSeeIt(t *testing.T) {
+	xr := types.NamespacedName{Name: "xr"}
+	for name, tc := range map[string]struct {
+		outcome Outcome
+		cause   Cause
+		want    bool
+	}{
+		"selector":                 {Outcome{Selects: true}, Cause{owner: xr}, true},
+		"no selector":              {Outcome{}, Cause{owner: xr}, false},
+		"grace period":             {Outcome{Selects: true, SkipBursts: true}, Cause{owner: xr}, false},
+		"own partial resource":     {Outcome{Selects: true}, Cause{owner: xr, partial: true}, false},
+		"partial object of a peer": {Outcome{Selects: true}, Cause{ofPeer: true, partial: true}, true},
+	} {
+		c := newQueuedController(t)
+		c.states[xr] = &objectState{}
+		c.Begin(xr).Finish(tc.outcome)
+		if got := c.eventsOf(&tc.cause, []types.NamespacedName{xr})[0].MayPark; got != tc.want {
+			t.Errorf("%s: got MayPark %t, want %t", name, got, tc.want)
+		}
+	}
+}
+
 func TestEventOnAnXRIsClassified(t *testing.T) {
 	with := func(field string, value any) *unstructured.Unstructured {
 		return &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"name": "xr", field: value}}}

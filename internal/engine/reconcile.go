@@ -64,7 +64,7 @@ type Outcome struct {
 	// Related lists the references that were passed to Depend only to watch them. The object does not
 	// count as composing them.
 	Related []dependency.Reference
-	// SkipBursts keeps the next event from waiting for further changes; see BurstOptions.
+	// SkipBursts keeps the next event from waiting for further changes (see BurstOptions) or for a turn.
 	SkipBursts bool
 	// Ready is true if the object is ready and its resources needed no write. A user's change is then
 	// complete, and no longer makes the events of those resources urgent.
@@ -120,7 +120,7 @@ func (c *Controller) storeOutcome(key types.NamespacedName, o Outcome) {
 		state.runningCause = nil
 		state.related = o.Related
 		state.skipsBursts = o.SkipBursts
-		state.selects = o.Selects
+		state.mayPark = o.Selects && !o.SkipBursts
 		state.finished = state.finished || !o.Aborted
 		state.yielded = o.Aborted && (state.yielded || o.Yield != nil)
 		if !o.Aborted {

@@ -90,7 +90,7 @@ func (m *model) sendEvent() {
 	x := m.xrs[name]
 	e := routine
 	if index%3 != 0 || m.random.IntN(50) == 0 {
-		e = Event{Change: Change(m.random.IntN(int(Composed) + 1)), FanOut: m.random.IntN(40), Selects: m.random.IntN(2) == 0}
+		e = Event{Change: Change(m.random.IntN(int(Composed) + 1)), FanOut: m.random.IntN(40), MayPark: m.random.IntN(2) == 0}
 		e.MaxBurstDelay = DefaultMaxBurstDelay
 	}
 	e.Unready = m.random.IntN(3) == 0

@@ -155,6 +155,9 @@ func (q *Queue) addLocked(it *item, r request) {
 		r.first = r.first || earlier.first
 		r.due = earliest(r.due, earlier.due)
 		r.latestDue = earliest(r.latestDue, earlier.latestDue)
+		if it.parkedAt != nil { // Its routine event was due already. It may be parked again.
+			r.due = earliest(r.due, time.Now())
+		}
 		if r.priority == earlier.priority && r.first == earlier.first && r.due.Equal(earlier.due) {
 			*earlier = r // The item keeps its place.
 			return

@@ -22,7 +22,7 @@ import (
 var (
 	urgent  = Event{Change: Required}
 	bulk    = Event{Change: Recheck}
-	routine = Event{Change: Peer, FanOut: 100, Selects: true}
+	routine = Event{Change: Peer, FanOut: 100, MayPark: true}
 )
 
 // A fixture takes every XR that may start, and finishes none by itself. An XR is written as
@@ -366,6 +366,17 @@ func TestLaterRoutineEventsDoNotProlongTheWait(t *testing.T) {
 		<-time.After(time.Second)
 		f.notify(routine, "xr")
 		f.expectAfter(maxRoutineWait-time.Second, "xr")
+	})
+}
+
+func TestThrottledEventDoesNotDelayAParkedOne(t *testing.T) {
+	withQueue(t, Config{Workers: 32}, func(f *fixture) {
+		f.holdTurn("holder")
+		f.notify(routine, "xr")
+		f.notify(Event{Change: Required, FanOut: 100, IntervalLeft: maxRoutineWait / 2}, "xr")
+		f.expect()
+		f.Done(requestOf("holder"))
+		f.expect("xr")
 	})
 }
 

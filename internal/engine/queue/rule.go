@@ -62,8 +62,8 @@ type Event struct {
 	Writer *Writer
 	// Echo is true if Writer is a reconcile of this XR.
 	Echo bool
-	// Selects is true if the XR has a selector, and so could take a turn.
-	Selects bool
+	// MayPark is false if the XR has no selector and so takes no turn, or must see every event in time.
+	MayPark bool
 	// Unready is true if the XR is not Ready.
 	Unready bool
 
@@ -126,7 +126,7 @@ func Schedule(e Event, now, followUntil time.Time) Decision {
 // isRoutine reports whether the next allocation would repeat the reconcile for a bulk event.
 func (e Event) isRoutine() bool {
 	ownResource := e.Change == Progress || e.Change == Composed
-	return e.Selects && (e.Change == Peer || e.isOwnChange() || ownResource)
+	return e.MayPark && (e.Change == Peer || e.isOwnChange() || ownResource)
 }
 
 // isOwnChange reports whether the event is a change to the XR's status, or its reconcile's write to it.

@@ -125,7 +125,7 @@ func TestOnlyRoutineEventsWaitForATurn(t *testing.T) {
 		if d := Schedule(tc.event, now, followUntil); !d.LatestDue.Equal(d.Due) {
 			t.Errorf("%s: an XR without a selector waits for %s", name, d.LatestDue.Sub(d.Due))
 		}
-		tc.event.Selects = true
+		tc.event.MayPark = true
 		if got := Schedule(tc.event, now, followUntil).LatestDue.Sub(now); got != tc.wait {
 			t.Errorf("%s: due after at most %s, want %s", name, got, tc.wait)
 		}
