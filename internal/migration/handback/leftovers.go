@@ -246,7 +246,9 @@ func howToRemoveSharer(tree []object, unused sets.Set[types.UID]) string {
 	case isNested:
 		return "Leave it set to orphan, and follow the instruction for its XR."
 	case len(tree) > 1:
-		return "Do not attach it. Its managed resources orphan, so save any Secrets and volumes below it, delete it, and only then resume what is paused."
+		return "Do not attach it. Its managed resources orphan, so remove the owner references of any Secrets and volumes below it, " +
+			"delete it, and only then resume what is paused."
 	}
-	return "Do not attach it or restore its policies. It orphans, so save the Secrets that it owns, delete it, and then resume it if it is paused."
+	return "Do not attach it or restore its policies. It orphans, so remove the owner references of the Secrets that it owns, " +
+		"delete it, and then resume it if it is paused."
 }
