@@ -112,6 +112,9 @@ func newFixture(t *testing.T) *fixture {
 	f.reader.revisions = []v1.CompositionRevision{sample.Revision("apps-small", 1)}
 	f.restart()
 	f.Edit(apps, emptyXR(), "user", func(o object) { o["spec"] = object{"size": int64(1)} })
+	// Start a whole interval before a resync, which would otherwise shorten requeues at some times of day.
+	now := f.clock.Now()
+	f.clock.SetTime(now.Add(untilResync(now, f.app().GetUID(), f.reconciler.config.SyncInterval)))
 	return f
 }
 
