@@ -111,9 +111,15 @@ func waitSimulated(duration time.Duration) {
 	}
 }
 
-// waits has how long XRs have waited for capacity. The events of their own resources are urgent only
+// waits returns how long XRs have waited for capacity. The events of their own resources are urgent only
 // in the first 15 minutes.
-var waits = map[string]time.Duration{"AtOnce": 0, "After16Minutes": 16 * time.Minute}
+func waits() map[string]time.Duration {
+	all := map[string]time.Duration{"AtOnce": 0}
+	if !testing.Short() && framework.IsSimulated() {
+		all["After16Minutes"] = 16 * time.Minute
+	}
+	return all
+}
 
 func TestPlacingAFleetTakesFewRuns(t *testing.T) {
 	sizes, seeds := []int{100, 200}, framework.Seeds(3)
@@ -121,7 +127,7 @@ func TestPlacingAFleetTakesFewRuns(t *testing.T) {
 		sizes, seeds = []int{50}, seeds[:1]
 	}
 	parallelIfSimulated(t)
-	for name, waited := range waits {
+	for name, waited := range waits() {
 		for _, size := range sizes {
 			for _, seed := range seeds {
 				t.Run(fmt.Sprintf("%s/XRs%d/Seed%d", name, size, seed), func(t *testing.T) {
@@ -177,7 +183,7 @@ func TestFanOutStartsWithTheXRThatWaits(t *testing.T) {
 		size = 60
 	}
 	parallelIfSimulated(t)
-	for name, waited := range waits {
+	for name, waited := range waits() {
 		t.Run(name, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {
 				p, calls := newSlowPlatform(t)
