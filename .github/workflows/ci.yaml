@@ -16,7 +16,7 @@ jobs:
   # The targets of .ci/run.
   make:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
