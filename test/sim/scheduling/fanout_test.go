@@ -197,7 +197,9 @@ func TestFanOutStartsWithTheXRThatWaits(t *testing.T) {
 
 				p.listCluster(cluster)
 				p.WaitReady(waiting)
-				expectAtMost(t, "the waiting XR ran", slices.Index(calls.take(), "waiting"), 9)
+				// The reconciles that start together reach the function in any order.
+				workers := app.NewOptions().MaxConcurrentReconciles
+				expectAtMost(t, "the waiting XR ran", slices.Index(calls.take(), "waiting"), workers)
 
 				t.Log("A new cluster reports its capacity during the fan-out for its creation")
 				p.MergePatch(waiting, `{"spec":{"replicas":"2"}}`)
@@ -210,7 +212,7 @@ func TestFanOutStartsWithTheXRThatWaits(t *testing.T) {
 				order := calls.take()
 				first := slices.Index(order, "waiting")
 				// The XR cannot overtake the reconciles that have started.
-				expectAtMost(t, "it ran again", first+slices.Index(order[first+1:], "waiting"), 9+app.NewOptions().MaxConcurrentReconciles)
+				expectAtMost(t, "it ran again", first+slices.Index(order[first+1:], "waiting"), 2*workers)
 			})
 		})
 	}
