@@ -148,14 +148,6 @@ func (c *Controller) resource() string {
 	return ""
 }
 
-// SharedInformer returns the running informer of a kind, or nil. It starts no watch.
-func (e *Engine) SharedInformer(gvk schema.GroupVersionKind) *store.Informer {
-	if shared := e.watches.Snapshot(gvk); shared.Live {
-		return shared.Informer
-	}
-	return nil
-}
-
 // exists reports whether any cached object matches the namespaced reference.
 func (e *Engine) exists(ref dependency.Reference) bool {
 	informer := e.watches.Snapshot(ref.GVK).Informer
