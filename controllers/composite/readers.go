@@ -37,9 +37,9 @@ func (r referenceReader) get(ctx context.Context, namespace, name string, decode
 	if err != nil || !r.consistent || name == "" {
 		return found, r.wrapError(err)
 	}
-	var cached []*unstructured.Unstructured
+	var cached []string
 	if found != nil {
-		cached = append(cached, found)
+		cached = append(cached, found.GetResourceVersion())
 	}
 	current, err := r.handle.turns.read(ctx, r.Informer, dependency.Reference{Namespace: namespace, Name: name}, cached)
 	if len(current) == 0 {
@@ -49,10 +49,18 @@ func (r referenceReader) get(ctx context.Context, namespace, name string, decode
 }
 
 func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
-	found, err := r.ReadAll(ctx, namespace, match)
-	if err == nil && r.consistent {
-		found, err = r.handle.turns.read(ctx, r.Informer, dependency.Reference{Namespace: namespace, Labels: match}, found)
+	if !r.consistent {
+		found, err := r.ReadAll(ctx, namespace, match)
+		return found, r.wrapError(err)
 	}
+	if err := r.CheckCoversAll(namespace, match); err != nil {
+		return nil, r.wrapError(err)
+	}
+	var cached []string
+	for _, entry := range r.Entries(namespace, match) {
+		cached = append(cached, entry.GetResourceVersion())
+	}
+	found, err := r.handle.turns.read(ctx, r.Informer, dependency.Reference{Namespace: namespace, Labels: match}, cached)
 	return found, r.wrapError(err)
 }
 

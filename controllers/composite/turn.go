@@ -73,8 +73,9 @@ type consistentReader interface {
 	ReadConsistent(ctx context.Context, namespace, name string, match map[string]string) ([]*unstructured.Unstructured, error)
 }
 
-// read returns the objects that the reference matches on the API server, given the cached ones.
-func (t *turnTaker) read(ctx context.Context, informer consistentReader, ref dependency.Reference, cached []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+// read returns the objects that the reference matches on the API server. cached has the resource
+// versions of its matches in the cache, sorted by namespace and name.
+func (t *turnTaker) read(ctx context.Context, informer consistentReader, ref dependency.Reference, cached []string) ([]*unstructured.Unstructured, error) {
 	kind := informer.Kind()
 	if ref.Name != "" && kind.Namespaced != (ref.Namespace != "") {
 		return nil, nil // No such object can exist.
@@ -88,8 +89,8 @@ func (t *turnTaker) read(ctx context.Context, informer consistentReader, ref dep
 		return nil, err
 	}
 	t.results[ref.String()] = objects
-	sameVersion := func(a, b *unstructured.Unstructured) bool { return a.GetResourceVersion() == b.GetResourceVersion() }
-	t.cacheStale = t.cacheStale || !slices.EqualFunc(objects, cached, sameVersion)
+	hasVersion := func(obj *unstructured.Unstructured, version string) bool { return obj.GetResourceVersion() == version }
+	t.cacheStale = t.cacheStale || !slices.EqualFunc(objects, cached, hasVersion)
 	return objects, nil
 }
 

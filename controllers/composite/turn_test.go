@@ -52,7 +52,7 @@ func TestXRIsRecheckedIfItsTurnReadAheadOfTheCache(t *testing.T) {
 	for _, ahead := range []bool{false, true} {
 		f := newFixture(t)
 		f.mustReconcile(t)
-		cached := []*unstructured.Unstructured{f.app().Unstructured}
+		cached := []string{f.app().GetResourceVersion()}
 		if ahead {
 			f.annotate("touched", "true")
 		}
