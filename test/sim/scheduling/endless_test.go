@@ -4,12 +4,15 @@
 package scheduling
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sync"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -18,6 +21,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
@@ -30,20 +34,26 @@ const (
 	promptly = 3 * time.Second
 )
 
-// allocateWithoutEnd keeps the general turn in use until the test ends. Three XRs are edited every
-// second, and each run that passes an edit on to its replica takes a second.
-func (p *platform) allocateWithoutEnd() {
+// allocateWithoutEnd keeps a turn in use until the test ends. Three XRs are edited every second, and
+// each run that passes an edit on to its replica takes a second. It returns one of the replicas.
+func (p *platform) allocateWithoutEnd(turn queue.Turn) *unstructured.Unstructured {
+	inTurn := func(obj *unstructured.Unstructured) *unstructured.Unstructured {
+		obj.SetNamespace(cmp.Or(turn.Namespace, p.Namespace))
+		return obj
+	}
+	replicas := selectorOf(partKind, p.labels("replica"))
+	replicas.Namespace = turn.Namespace
 	composition := p.Compose(framework.AppKind, "endless", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		<-time.After(time.Second)
 		rsp := respond.To(req)
 		respond.TTL(rsp, 0)
-		respond.Require(rsp, "replicas", selectorOf(partKind, p.labels("replica")))
-		desire(req, rsp, "replica", p.part("replica", nameOf(req), object{"edit": text(respond.Observed(req), "spec", "edit")}))
+		respond.Require(rsp, "replicas", replicas)
+		desire(req, rsp, "replica", inTurn(p.part("replica", nameOf(req), object{"edit": text(respond.Observed(req), "spec", "edit")})))
 		return rsp, nil
 	})
 	names := []string{"endless-0", "endless-1", "endless-2"}
 	for _, name := range names {
-		p.CreateXR(framework.AppKind, name, framework.ComposedBy(composition))
+		p.Create(inTurn(p.XRObject(framework.AppKind, name, framework.ComposedBy(composition))))
 	}
 	ctx := p.T.Context()
 	var editing sync.WaitGroup
@@ -52,7 +62,7 @@ func (p *platform) allocateWithoutEnd() {
 		for edit := 0; ctx.Err() == nil; edit++ {
 			patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"edit":"%d"}}`, edit))
 			for _, name := range names {
-				if err := p.Client.Patch(ctx, p.Object(framework.AppKind, name), patch); err != nil && ctx.Err() == nil {
+				if err := p.Client.Patch(ctx, inTurn(p.Object(framework.AppKind, name)), patch); err != nil && ctx.Err() == nil {
 					p.T.Errorf("cannot edit an XR: %v", err)
 				}
 			}
@@ -60,8 +70,25 @@ func (p *platform) allocateWithoutEnd() {
 		}
 	})
 	for _, name := range names {
-		p.WaitUID(p.Object(partKind, name))
+		p.WaitUID(inTurn(p.Object(partKind, name)))
 	}
+	return inTurn(p.Object(partKind, names[0]))
+}
+
+// sees checks the objects that the XR's last call has received for a requirement.
+func (l *callLog) sees(xr, requirement string, matches func([]object) bool) framework.Check {
+	return func() (bool, string) {
+		required, _ := respond.Required(l.lastOf(xr), requirement)
+		return matches(required), fmt.Sprint(len(required), " objects of an earlier state")
+	}
+}
+
+// seesEdit checks that the XR has received this edit of an endless allocation, or a later one.
+func (l *callLog) seesEdit(xr string, replica *unstructured.Unstructured) framework.Check {
+	edit := number(replica.Object, "spec", "edit")
+	return l.sees(xr, "replicas", func(replicas []object) bool {
+		return slices.ContainsFunc(replicas, func(r object) bool { return number(r, "spec", "edit") >= edit })
+	})
 }
 
 // within waits for the check. In simulated time, the check must already hold after the duration.
@@ -114,14 +141,8 @@ func TestOnlyRoutineEventsWaitForEndlessAllocations(t *testing.T) {
 		p.WaitReady(slices.Concat(owners, fleet)...)
 		p.WaitReady(parent)
 		p.Settle()
-		p.allocateWithoutEnd()
+		endless := p.allocateWithoutEnd(queue.Turn{})
 
-		sees := func(xr, requirement string, matches func([]object) bool) framework.Check {
-			return func() (bool, string) {
-				required, _ := respond.Required(calls.lastOf(xr), requirement)
-				return matches(required), fmt.Sprint(len(required), " objects of an earlier state")
-			}
-		}
 		hasSpec := func(xr, field, want string) framework.Check {
 			return func() (bool, string) {
 				got := text(respond.Observed(calls.lastOf(xr)), "spec", field)
@@ -145,20 +166,17 @@ func TestOnlyRoutineEventsWaitForEndlessAllocations(t *testing.T) {
 				t.Errorf("an XR ran %d times during a minute of allocations, want once or twice", runs)
 			}
 		}
-		edit := number(p.Get(p.Object(partKind, "endless-0")).Object, "spec", "edit")
-		p.within(routineWait+promptly, "a peer's change", sees("fleet-0", "replicas", func(replicas []object) bool {
-			return slices.ContainsFunc(replicas, func(r object) bool { return number(r, "spec", "edit") >= edit })
-		}))
+		p.within(routineWait+promptly, "a peer's change", calls.seesEdit("fleet-0", p.Get(endless)))
 
 		// Each of these changes follows a run of its XR, so that a wait would last for long.
 		p.MergePatch(spare, `{"spec":{"capacity":"0"}}`)
-		p.within(promptly, "a cluster's failure", sees("fleet-0", "clusters", func(clusters []object) bool {
+		p.within(promptly, "a cluster's failure", calls.sees("fleet-0", "clusters", func(clusters []object) bool {
 			capacity, _ := capacities(clusters, nil)
 			return capacity["spare"] == 0
 		}))
 
 		p.Must(p.DeleteConfirmed(stray))
-		p.within(promptly, "a deleted replica", sees("fleet-0", "replicas", func(replicas []object) bool {
+		p.within(promptly, "a deleted replica", calls.sees("fleet-0", "replicas", func(replicas []object) bool {
 			return !slices.ContainsFunc(replicas, func(r object) bool { return text(r, "metadata", "name") == stray.GetName() })
 		}))
 
@@ -178,6 +196,26 @@ func TestOnlyRoutineEventsWaitForEndlessAllocations(t *testing.T) {
 		waitSimulated(promptly)
 		p.MergePatch(p.Object(partKind, "omitting-0"), `{"metadata":{"annotations":{"omit":"true"}}}`)
 		p.within(framework.GracePeriod+2*promptly, "a child's deletion", p.Gone(p.Object(framework.GadgetKind, "omitting-0")))
+	})
+}
+
+func TestNoEventWaitsForTheTurnOfAnotherNamespace(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		calls := &callLog{}
+		p := newPlatform(t, framework.AppKind, calls.wrap)
+		rollouttest.RunProvider(p.Env)
+		p.addCluster("a", 1)
+		p.WaitReady(p.deployFleet(20, 0)...)
+		busy := p.Namespace + "-busy"
+		p.Create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: busy}})
+		endless := p.allocateWithoutEnd(queue.Turn{Namespace: busy})
+
+		waitSimulated(2 * promptly)
+		p.within(promptly, "a peer's change", calls.seesEdit("fleet-0", p.Get(endless)))
+		p.deploy("new", 1)
+		p.within(promptly, "a new replica", calls.sees("fleet-0", "replicas", func(replicas []object) bool {
+			return slices.ContainsFunc(replicas, func(r object) bool { return text(r, "metadata", "name") == "new-0" })
+		}))
 	})
 }
 
@@ -239,7 +277,7 @@ func TestTrialSeesALateFailureDuringEndlessAllocations(t *testing.T) {
 				p.WaitReady(chain("db-0", env.Composition.Name, ""), second, chain("consumer", nested, "db-0"))
 				p.Settle()
 				env.Govern(rollouttest.OneCanary + ", settlingTime: " + settling.String())
-				p.allocateWithoutEnd()
+				p.allocateWithoutEnd(queue.Turn{})
 
 				env.Retarget(func() { env.SetStep(release("second")) })
 				var end time.Time
