@@ -159,8 +159,8 @@ func (s *SharedOperator) RestartAfter(during func()) {
 	during()
 }
 
-// Configure restarts the operator with changed options. They stay, so only a test that is alone in its
-// package may call it.
+// Configure restarts the operator with changed options. They stay, so on a real cluster only a test
+// that is alone in its package may change them.
 func (s *SharedOperator) Configure(change func(*app.Options)) {
 	s.RestartAfter(func() { change(&s.options) })
 }

@@ -177,43 +177,56 @@ func (p *platform) listCluster(cluster *unstructured.Unstructured) {
 	p.MergePatch(cluster, `{"metadata":{"labels":{%q:%q}}}`, roleLabel, p.labels("cluster")[roleLabel])
 }
 
+// Reconciles that start together reach the function in the order in which Go runs their goroutines.
+// The calls therefore show the queue's order only to within the number of workers, and a simulated
+// run with 10 workers gives the tighter bound.
 func TestFanOutStartsWithTheXRThatWaits(t *testing.T) {
-	size := 200
-	if testing.Short() || !framework.IsSimulated() {
-		size = 60
+	workerCounts := []int{app.NewOptions().MaxConcurrentReconciles}
+	if framework.IsSimulated() {
+		workerCounts = append(workerCounts, 10)
 	}
 	parallelIfSimulated(t)
 	for name, waited := range waits() {
-		t.Run(name, func(t *testing.T) {
-			framework.ExclusiveScenario(t, func(t *testing.T) {
-				p, calls := newSlowPlatform(t)
-				cluster := p.unlistedCluster("a", 1)
-				p.WaitReady(p.deployFleet(size, 0)...)
-				waiting := p.deploy("waiting", 1)
-				p.Settle()
-				waitSimulated(waited)
-				p.Settle()
-				calls.take()
-
-				p.listCluster(cluster)
-				p.WaitReady(waiting)
-				// The reconciles that start together reach the function in any order.
-				workers := app.NewOptions().MaxConcurrentReconciles
-				expectAtMost(t, "the waiting XR ran", slices.Index(calls.take(), "waiting"), workers)
-
-				t.Log("A new cluster reports its capacity during the fan-out for its creation")
-				p.MergePatch(waiting, `{"spec":{"replicas":"2"}}`)
-				p.Settle()
-				waitSimulated(waited)
-				p.Settle()
-				calls.take()
-				p.addCluster("b", 1)
-				p.WaitUID(p.Object(partKind, "waiting-1"))
-				order := calls.take()
-				first := slices.Index(order, "waiting")
-				// The XR cannot overtake the reconciles that have started.
-				expectAtMost(t, "it ran again", first+slices.Index(order[first+1:], "waiting"), 2*workers)
+		for _, workers := range workerCounts {
+			t.Run(fmt.Sprintf("%s/Workers%d", name, workers), func(t *testing.T) {
+				framework.ExclusiveScenario(t, func(t *testing.T) { wakeWaitingXR(t, workers, waited) })
 			})
-		})
+		}
 	}
+}
+
+func wakeWaitingXR(t *testing.T, workers int, waited time.Duration) {
+	t.Helper()
+	size := 200
+	if testing.Short() || !framework.IsSimulated() {
+		size = 50 + workers
+	}
+	p, calls := newSlowPlatform(t)
+	p.Cluster.Operator.Configure(func(o *app.Options) { o.MaxConcurrentReconciles = workers })
+	cluster := p.unlistedCluster("a", 1)
+	p.WaitReady(p.deployFleet(size, 0)...)
+	waiting := p.deploy("waiting", 1)
+	p.Settle()
+	waitSimulated(waited)
+	p.Settle()
+	calls.take()
+
+	p.listCluster(cluster)
+	p.WaitReady(waiting)
+	expectAtMost(t, "the waiting XR ran", slices.Index(calls.take(), "waiting"), workers-1)
+
+	t.Log("A new cluster reports its capacity during the fan-out for its creation")
+	p.MergePatch(waiting, `{"spec":{"replicas":"2"}}`)
+	p.Settle()
+	waitSimulated(waited)
+	p.Settle()
+	calls.take()
+	p.addCluster("b", 1)
+	p.WaitUID(p.Object(partKind, "waiting-1"))
+	order := calls.take()
+	first := slices.Index(order, "waiting")
+	// The fan-out goes on until the cluster has written its status, and the XR cannot overtake the
+	// reconciles that have started by then.
+	const callsUntilCapacity = 32
+	expectAtMost(t, "it ran again", first+slices.Index(order[first+1:], "waiting"), callsUntilCapacity+workers)
 }
