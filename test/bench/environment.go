@@ -94,9 +94,10 @@ func (env *environment) install(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if env.function, err = functions.Start(runFunction, functions.Options{TLS: tlsConfig, CountOnly: true}); err != nil {
+	if env.function, err = functions.Start(runFunction, functions.Options{TLS: tlsConfig}); err != nil {
 		return err
 	}
+	env.function.CountOnly()
 	if _, err := env.RegisterFunction(ctx, functionName, env.function.Target()); err != nil {
 		return err
 	}

@@ -78,11 +78,12 @@ func serveStep(ctx context.Context, args []string) error {
 			respond.TTL(rsp, sdkTTL)
 		}
 		return rsp, err
-	}, functions.Options{TLS: tlsConfig, Address: address, CountOnly: true})
+	}, functions.Options{TLS: tlsConfig, Address: address})
 	if err != nil {
 		return err
 	}
 	defer function.Stop()
+	function.CountOnly()
 	prometheus.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: callsMetric, Help: "Function calls."},
 		func() float64 { return float64(function.TotalCalls()) }))
 	server := &http.Server{Addr: metricsAddress, Handler: promhttp.Handler()}

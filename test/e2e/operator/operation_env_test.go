@@ -44,7 +44,8 @@ func (f *operationFixture) serve(name string, handler functions.Handler) *functi
 	f.T.Helper()
 	tlsConfig, err := f.Cluster.FunctionTLS()
 	f.Must(err)
-	server := functions.Serve(f.T, handler, functions.Options{TLS: tlsConfig, CountOnly: true})
+	server := functions.Serve(f.T, handler, functions.Options{TLS: tlsConfig})
+	server.CountOnly()
 	f.RegisterFunction(name, server.Target())
 	f.PatchStatus(&pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: name + "-1"}}, "capabilities: [composition, operation]")
 	return server

@@ -6,6 +6,7 @@ package functions
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/types"
@@ -15,7 +16,7 @@ import (
 
 // callLog counts calls per XR and, unless countOnly is set, records their requests.
 type callLog struct {
-	countOnly bool
+	countOnly atomic.Bool
 
 	mu       sync.Mutex
 	count    map[types.NamespacedName]int                        // guarded by mu
@@ -24,7 +25,7 @@ type callLog struct {
 
 func (l *callLog) record(req *fnv1.RunFunctionRequest) {
 	var copied *fnv1.RunFunctionRequest
-	if !l.countOnly {
+	if !l.countOnly.Load() {
 		copied = proto.CloneOf(req)
 	}
 	xr := XR(req)

@@ -39,8 +39,6 @@ type Options struct {
 	Listen func(address string) net.Listener
 	// MaxMessageSize limits requests, in bytes. It defaults to 64 MiB.
 	MaxMessageSize int
-	// CountOnly disables request recording, which would distort benchmarks.
-	CountOnly bool
 	// ServerOptions are passed to the gRPC server.
 	ServerOptions []grpc.ServerOption
 }
@@ -82,7 +80,7 @@ func Start(handler Handler, o Options) (*Server, error) {
 	if o.Address == "" {
 		o.Address = "127.0.0.1:0"
 	}
-	s := &Server{options: o, address: o.Address, handler: handler, log: callLog{countOnly: o.CountOnly}}
+	s := &Server{options: o, address: o.Address, handler: handler}
 	if err := s.Restart(); err != nil {
 		return nil, err
 	}
@@ -116,6 +114,9 @@ func (s *Server) Requests(xr types.NamespacedName) []*fnv1.RunFunctionRequest {
 func (s *Server) LastTimeout() time.Duration {
 	return time.Duration(s.timeout.Load())
 }
+
+// CountOnly stops recording requests, which takes much time and memory if they are many or large.
+func (s *Server) CountOnly() { s.log.countOnly.Store(true) }
 
 // Reset clears the recorded calls.
 func (s *Server) Reset() {

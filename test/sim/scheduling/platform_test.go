@@ -50,7 +50,7 @@ func newPlatform(t *testing.T, kind schema.GroupVersionKind, wrap func(functions
 	if wrap != nil {
 		handler = wrap(handler)
 	}
-	p.ServeFunction("platform", scenario.WithLongTTL(handler))
+	p.ServeFunction("platform", scenario.WithLongTTL(handler)).CountOnly()
 	p.parts = p.CreateComposition(partKind, framework.Step("platform", nil)).Name
 	p.CreateComposition(xrKindOf(kind), framework.Step("platform", nil))
 	return p
