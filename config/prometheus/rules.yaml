@@ -17,7 +17,7 @@ spec:
   - name: crosswatch
     rules:
     # Only the default shard's leader exports this metric. Counting the gaps in it also reports a
-    # leader that keeps restarting.
+    # leader that runs only briefly between restarts.
     - alert: CrosswatchNoLeader
       expr: count_over_time(absent(crosswatch_shard_running)[5m:30s]) > 3
       for: 5m
@@ -39,6 +39,20 @@ spec:
         description: >-
           The XRDs that are assigned to shard {{ $labels.shard }} are not being reconciled.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchshardnotrunning
+
+    # Each failover interrupts the leader's gauges, which resets the "for" period of the alerts
+    # below. The replicas crash in turn as they become the leader, so their restarts are summed.
+    # A rolling update does not count, because each new pod starts a new series.
+    - alert: CrosswatchRestarting
+      expr: sum without (instance, pod) (changes(process_start_time_seconds{job=~"crosswatch|crosswatch-rbac-manager"}[1h])) >= 3
+      labels:
+        severity: warning
+      annotations:
+        summary: Crosswatch keeps restarting.
+        description: >-
+          The pods behind Service {{ $labels.service }} have restarted {{ $value }} times in the last hour.
+          Frequent restarts can keep other alerts from firing.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchrestarting
 
     - alert: CrosswatchNotConverged
       expr: max without (instance, pod) (crosswatch_converged) == 0

@@ -96,6 +96,94 @@ tests:
     eval_time: 1h
     exp_samples: []
 
+- name: the leader of three replicas crashes every 14 minutes while XRs are unhealthy
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="a"}', values: 0x27 840x83 3360x83 5880x44}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="b"}', values: 0x55 1680x83 4200x83 6720x16}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="c"}', values: 0x83 2520x83 5040x72}
+  - {series: 'crosswatch_composites_unhealthy{controller="xbuckets",pod="a"}', values: 20x27 stale _x57 20x25 stale}
+  - {series: 'crosswatch_composites_unhealthy{controller="xbuckets",pod="b"}', values: _x30 20x25 stale _x57 20x6}
+  - {series: 'crosswatch_composites_unhealthy{controller="xbuckets",pod="c"}', values: _x58 20x25 stale}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchRestarting",service="crosswatch-metrics"}', value: 2520}
+  - expr: sum(count_over_time(ALERTS{alertname="CrosswatchRestarting"}[59m45s])) # without a break
+    eval_time: 2h
+    exp_samples:
+    - {value: 120}
+
+- name: the leader of three replicas crashes every 3 minutes
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="a"}', values: 0x5 180x17 720x96}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="b"}', values: 0x11 360x17 900x90}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="c"}', values: 0x17 540x17 1080x84}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchRestarting",service="crosswatch-metrics"}', value: 540}
+
+- name: the only replica crashes every 19 minutes, and misses a scrape each time
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="a"}', values: 0x36 stale 1140x36 stale 2280x36 stale 3420x6}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchRestarting",service="crosswatch-metrics"}', value: 3420}
+
+- name: one shard, the RBAC manager and another operator keep crashing
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="a"}', values: 0x120}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics-a",pod="b"}', values: 0x15 480x15 960x15 1440x72}
+  - {series: 'process_start_time_seconds{job="crosswatch-rbac-manager",service="rbac",pod="c"}', values: 0 stale _x10 360 stale _x10 720 stale _x10 1080 stale}
+  - {series: 'process_start_time_seconds{job="other",service="other",pod="d"}', values: 0+30x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchRestarting",service="crosswatch-metrics-a"}', value: 1440}
+    - {labels: '{alertname="CrosswatchRestarting",service="rbac"}', value: 1080}
+
+- name: two API server outages restart the leader of each shard
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="a"}', values: 0x19 600x19 1200x80}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics-a",pod="b"}', values: 0x19 600x19 1200x80}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics-b",pod="c"}', values: 0x19 600x19 1200x80}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: three rolling updates replace two replicas
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="v1-a"}', values: 0x11 stale}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="v1-b"}', values: 0x11 stale}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="v2-a"}', values: _x10 300x11 stale}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="v2-b"}', values: _x11 330x11 stale}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="v3-a"}', values: _x20 600x11 stale}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="v3-b"}', values: _x21 630x11 stale}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="v4-a"}', values: _x30 900x90}
+  - {series: 'process_start_time_seconds{job="crosswatch",service="crosswatch-metrics",pod="v4-b"}', values: _x31 930x90}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
 - name: an XR of one XRD doesn't settle
   interval: 30s
   input_series:
