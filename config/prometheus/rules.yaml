@@ -94,7 +94,8 @@ spec:
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchwatchsilent
 
     # The histogram has only the changes that were reconciled, so the waiting XRs are added.
-    # Prometheus 3 stores the bucket as 5.0.
+    # Prometheus 3 stores the bucket as 5.0. The severity is info, because a healthy pipeline can
+    # take more than 5 seconds.
     - alert: CrosswatchSlowToReact
       expr: >-
         sum without (instance, pod, le) (increase(crosswatch_event_to_reconcile_seconds_bucket{le=~"5|5[.]0"}[5m]))
@@ -104,7 +105,7 @@ spec:
         ) < 0.99
       for: 10m
       labels:
-        severity: warning
+        severity: info
       annotations:
         summary: Changes are reconciled late.
         description: >-

@@ -414,6 +414,33 @@ tests:
     exp_samples:
     - {labels: '{alertname="CrosswatchSlowToReact",controller="xbuckets"}', value: 630}
 
+- name: a healthy pipeline takes 6 seconds
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5"}', values: 0x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_count{controller="xbuckets"}', values: 0+1x120}
+  - {series: 'crosswatch_composites_waiting{controller="xbuckets"}', values: 0x120}
+  promql_expr_test:
+  - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchSlowToReact",severity="info"}', value: 1}
+
+- name: a webhook rejects every write
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5"}', values: 0+1x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_count{controller="xbuckets"}', values: 0+1x120}
+  - {series: 'crosswatch_composites_waiting{controller="xbuckets"}', values: 0x120}
+  - {series: 'controller_runtime_reconcile_errors_total{controller="xbuckets",job="crosswatch"}', values: 0+1x120}
+  promql_expr_test:
+  - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchControllerErrors",severity="warning"}', value: 1}
+
 - name: one fan-out takes three minutes
   interval: 30s
   input_series:
