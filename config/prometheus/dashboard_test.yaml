@@ -10,6 +10,8 @@ tests:
   - {series: 'crosswatch_shard_running{shard="default"}', values: 1x10 stale}
   - {series: 'crosswatch_watches{state="Failed"}', values: 0x10 stale}
   - {series: crosswatch_publication_success_timestamp_seconds, values: 0+60x10 stale}
+  - {series: 'crosswatch_certificate_expiration_timestamp_seconds{certificate="crossplane-root-ca"}', values: 315360000x10 stale}
+  - {series: 'crosswatch_certificate_expiration_timestamp_seconds{certificate="webhook"}', values: 87000x10 stale}
   promql_expr_test:
   - expr: tile
     eval_time: 10m
@@ -22,6 +24,7 @@ tests:
     - {labels: 'tile{title="Failed or silent watches"}', value: 0}
     - {labels: 'tile{title="XRDs not converged"}', value: 0}
     - {labels: 'tile{title="Time since last status publication"}', value: 0}
+    - {labels: 'tile{title="Earliest certificate expiry"}', value: 86400}
   - expr: max(tile)
     eval_time: 11m
     exp_samples:
@@ -44,6 +47,7 @@ tests:
   - {series: 'crosswatch_watch_idle_seconds{kind="Node"}', values: 60x11}
   - {series: 'crosswatch_converged{controller="composite/xbuckets"}', values: 0x11}
   - {series: 'crosswatch_publication_success_timestamp_seconds', values: 0x11}
+  - {series: 'crosswatch_certificate_expiration_timestamp_seconds{certificate="webhook"}', values: 300x11}
   promql_expr_test:
   - expr: tile
     eval_time: 10m
@@ -56,6 +60,7 @@ tests:
     - {labels: 'tile{title="Failed or silent watches"}', value: 2}
     - {labels: 'tile{title="XRDs not converged"}', value: 1}
     - {labels: 'tile{title="Time since last status publication"}', value: 600}
+    - {labels: 'tile{title="Earliest certificate expiry"}', value: 0}
   - expr: max(tile)
     eval_time: 11m
     exp_samples:
