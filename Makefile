@@ -228,13 +228,10 @@ test-alerts: ## Test the alerting rules and the dashboard's tiles. Needs promtoo
 	promtool test rules config/prometheus/*_test.yaml
 
 .PHONY: conformance
-conformance: ## Run the conformance cases on the cluster in kubeconfig CLUSTER= with REGISTRY=, or else on a local control plane.
-ifdef CLUSTER
+conformance: ## Run the conformance cases on the cluster in kubeconfig CLUSTER= with REGISTRY=.
+	@$(if $(CLUSTER),,$(error Set CLUSTER to a kubeconfig. For a local control plane, run make test-integration RUN=TestConformance))
 	@$(MAKE) --no-print-directory bin/function-scripted
 	go run ./test/framework/conformance/cmd/conformance --kubeconfig='$(CLUSTER)' --registry='$(REGISTRY)' --function=$(FUNCTION) --run='$(value RUN)'
-else
-	@$(MAKE) --no-print-directory test-integration RUN='TestConformance/$(value RUN)'
-endif
 
 # The node's network namespace is offline, so download the modules for the guide's builds first.
 .PHONY: test-cluster
