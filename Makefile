@@ -16,6 +16,7 @@ KUSTOMIZE      := go tool -modfile=$(CURDIR)/hack/tools/go.mod kustomize
 CRD_REF_DOCS   := go tool -modfile=hack/tools/go.mod crd-ref-docs
 GOLANGCI_LINT  := "$$(go tool -n -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint)"
 KUBECTL        ?= kubectl
+CONTAINER_TOOL ?= docker
 
 # Each choice of KUBEBUILDER_ASSETS or KUBERNETES=1.30 has its own directory of control plane binaries.
 ASSETS := $(CURDIR)/bin/k8s$(if $(KUBEBUILDER_ASSETS),-assets,$(KUBERNETES:%=-%))
@@ -60,6 +61,14 @@ build-plugin: ## Build the kubectl plugin and its completion helper: bin/kubectl
 image: ## Build image IMG into dist/image without a container engine (PLATFORMS=linux/amd64,linux/arm64; defaults to the host's). PUSH=true pushes it.
 	go -C hack/image run . --source=$(CURDIR) --output=$(CURDIR)/dist --tag=$(IMG) --platforms=$(PLATFORMS) $(PUSH:%=--push=%) \
 		--ldflags='$(LDFLAGS)' --revision=$$(git rev-parse HEAD) --created=$$(git log -1 --format=%ct)
+
+.PHONY: docker-build
+docker-build: require-image ## Build image IMG from the Dockerfile with CONTAINER_TOOL=docker.
+	$(CONTAINER_TOOL) build --build-arg LDFLAGS='$(LDFLAGS)' --tag $(IMG) .
+
+.PHONY: docker-push
+docker-push: require-image ## Push the image IMG that make docker-build built.
+	$(CONTAINER_TOOL) push $(IMG)
 
 .PHONY: build-installer
 build-installer: ## Render CONFIG=config/default with image IMG into dist/install.yaml.
@@ -134,6 +143,9 @@ generate: ## Generate code, CRDs, RBAC roles, the Helm chart and the API referen
 	$(CRD_REF_DOCS) --config=hack/api-reference/config.yaml --templates-dir=hack/api-reference --renderer=markdown \
 		--source-path=api --max-depth=30 --log-level=WARN --output-path=docs/reference/api.md
 	@$(MAKE) --no-print-directory generate-chart
+
+.PHONY: manifests
+manifests: generate ## Run make generate, which also generates the CRDs and RBAC roles.
 
 .PHONY: generate-chart
 generate-chart: ## Generate only the Helm chart's manifests and flags, from config and the operator.
