@@ -64,7 +64,7 @@ data:
           "id": 32,
           "type": "stat",
           "title": "Changes reconciled within 5 s",
-          "description": "The share of the last hour's changes that were reconciled within 5 seconds of their due time. Waiting XRs count as late. The objective is 99%.",
+          "description": "The share of the last hour's changes that were reconciled within 5 seconds of their due time. Waiting XRs count as late. The objective is 99%. A failed reconcile counts as done, so also check the tile Controllers with errors.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -654,7 +654,7 @@ data:
           "id": 35,
           "type": "timeseries",
           "title": "Changes reconciled within 5 s, by XRD",
-          "description": "The objective is 99%. An XRD without changes has no value.",
+          "description": "The objective is 99%. A failed reconcile counts as done. An XRD without changes has no value.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -776,7 +776,7 @@ data:
           "id": 36,
           "type": "timeseries",
           "title": "Longest wait",
-          "description": "How long the oldest waiting XR has been due.",
+          "description": "How long the oldest waiting XR has been due. XRDs at zero are omitted.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -794,7 +794,7 @@ data:
               "custom": {
                 "lineWidth": 1,
                 "fillOpacity": 5,
-                "showPoints": "never",
+                "showPoints": "auto",
                 "stacking": {
                   "mode": "none"
                 }
@@ -819,7 +819,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (controller) (crosswatch_composites_longest_wait_seconds{controller=~\"$controller\"})",
+              "expr": "max by (controller) (crosswatch_composites_longest_wait_seconds{controller=~\"$controller\"}) > 0",
               "legendFormat": "{{controller}}"
             }
           ]
@@ -898,7 +898,7 @@ data:
           "id": 25,
           "type": "timeseries",
           "title": "XRs in an update loop",
-          "description": "XRs that are throttled because of an update loop, and newly detected loops.",
+          "description": "XRs that are throttled because of an update loop, and newly detected loops. XRDs at zero are omitted.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -916,7 +916,7 @@ data:
               "custom": {
                 "lineWidth": 1,
                 "fillOpacity": 20,
-                "showPoints": "never",
+                "showPoints": "auto",
                 "stacking": {
                   "mode": "none"
                 }
@@ -941,7 +941,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum by (controller) (crosswatch_circuits_open{controller=~\"$controller\"})",
+              "expr": "sum by (controller) (crosswatch_circuits_open{controller=~\"$controller\"}) > 0",
               "legendFormat": "{{controller}}"
             },
             {
@@ -1225,7 +1225,7 @@ data:
           "id": 38,
           "type": "timeseries",
           "title": "Longest unready XR",
-          "description": "How long an unpaused XR has been unready or deleting.",
+          "description": "How long an unpaused XR has been unready or deleting. XRDs at zero are omitted.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -1243,7 +1243,7 @@ data:
               "custom": {
                 "lineWidth": 1,
                 "fillOpacity": 5,
-                "showPoints": "never",
+                "showPoints": "auto",
                 "stacking": {
                   "mode": "none"
                 }
@@ -1268,7 +1268,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (controller) (crosswatch_composites_longest_unready_seconds{controller=~\"$controller\"})",
+              "expr": "max by (controller) (crosswatch_composites_longest_unready_seconds{controller=~\"$controller\"}) > 0",
               "legendFormat": "{{controller}}"
             }
           ]
@@ -1290,7 +1290,7 @@ data:
           "id": 40,
           "type": "timeseries",
           "title": "Held deletions",
-          "description": "Resources that pipelines no longer desire, and that the operator keeps.",
+          "description": "Resources that pipelines no longer desire, and that the operator keeps. XRDs at zero are omitted.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -1308,7 +1308,7 @@ data:
               "custom": {
                 "lineWidth": 1,
                 "fillOpacity": 5,
-                "showPoints": "never",
+                "showPoints": "auto",
                 "stacking": {
                   "mode": "none"
                 }
@@ -1333,7 +1333,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (controller) (crosswatch_deletions_held{controller=~\"$controller\"})",
+              "expr": "max by (controller) (crosswatch_deletions_held{controller=~\"$controller\"}) > 0",
               "legendFormat": "{{controller}}"
             }
           ]
@@ -1581,7 +1581,7 @@ data:
               "custom": {
                 "lineWidth": 1,
                 "fillOpacity": 5,
-                "showPoints": "never",
+                "showPoints": "auto",
                 "stacking": {
                   "mode": "none"
                 }
@@ -1606,7 +1606,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (policy, state) (crosswatch_rollout_xrs{state=~\"behind|unhealthy|failed\"})",
+              "expr": "max by (policy, state) (crosswatch_rollout_xrs{state=~\"behind|unhealthy|failed\"}) > 0",
               "legendFormat": "{{policy}} {{state}}"
             }
           ]
@@ -2282,9 +2282,9 @@ data:
         },
         {
           "id": 46,
-          "type": "timeseries",
-          "title": "Time until certificates expire",
-          "description": "The operator renews its own certificates after two thirds of their lifetime.",
+          "type": "stat",
+          "title": "Earliest certificate expiry",
+          "description": "Time until the first of the operator's certificates expires. The operator renews its own certificates after two thirds of their lifetime.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -2298,27 +2298,45 @@ data:
           "fieldConfig": {
             "defaults": {
               "unit": "s",
-              "min": 0,
-              "custom": {
-                "lineWidth": 1,
-                "fillOpacity": 5,
-                "showPoints": "never",
-                "stacking": {
-                  "mode": "none"
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "color": "red",
+                    "value": null
+                  },
+                  {
+                    "color": "green",
+                    "value": 1
+                  }
+                ]
+              },
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "No leader",
+                      "color": "red"
+                    },
+                    "0": {
+                      "text": "Expired",
+                      "color": "red"
+                    }
+                  }
                 }
-              }
+              ]
             },
             "overrides": []
           },
           "options": {
-            "legend": {
-              "displayMode": "list",
-              "placement": "bottom"
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
             },
-            "tooltip": {
-              "mode": "multi",
-              "sort": "desc"
-            }
+            "colorMode": "background",
+            "graphMode": "none"
           },
           "targets": [
             {
@@ -2327,8 +2345,10 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "min by (certificate) (crosswatch_certificate_expiration_timestamp_seconds) - time()",
-              "legendFormat": "{{certificate}}"
+              "expr": "(clamp_min(min(crosswatch_certificate_expiration_timestamp_seconds) - time(), 0) and on () min(crosswatch_shard_running) == 1) or vector(-1)",
+              "legendFormat": "",
+              "instant": true,
+              "range": false
             }
           ]
         }
@@ -2374,6 +2394,17 @@ spec:
       for: 5m
       labels:
         severity: critical
+    - alert: CrosswatchRestarting
+      annotations:
+        description: The pods behind Service {{ $labels.service }} have restarted
+          {{ $value }} times in the last hour. Frequent restarts can keep other alerts
+          from firing.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchrestarting
+        summary: Crosswatch keeps restarting.
+      expr: sum without (instance, pod) (changes(process_start_time_seconds{job=~"crosswatch|crosswatch-rbac-manager"}[1h]))
+        >= 3
+      labels:
+        severity: warning
     - alert: CrosswatchNotConverged
       annotations:
         description: Some XRs of {{ $labels.controller }} have not completed a reconcile
@@ -2422,7 +2453,7 @@ spec:
         ) < 0.99
       for: 10m
       labels:
-        severity: warning
+        severity: info
     - alert: CrosswatchControllerErrors
       annotations:
         description: Reconciles of controller {{ $labels.controller }} keep failing.
