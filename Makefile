@@ -335,6 +335,10 @@ quickstart: require-image ## Build image IMG, push it or load it into KIND_CLUST
 install: ## Install the CRDs.
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) apply --server-side -f -
 
+.PHONY: run
+run: build ## Run the operator on this host, without webhooks, until Ctrl-C. Needs make install. FLAGS= adds flags.
+	@hack/run.sh $(KUBECTL)
+
 # The operator deletes these policies after the last XRD and provider, unless it is stopped first.
 IN_USE_POLICIES := validatingadmissionpolicybinding,validatingadmissionpolicy crosswatch-in-use crosswatch-protected-data
 
