@@ -12,14 +12,15 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 )
 
-// minDelay is the time in which the report stage stores a new deletion, which does not enqueue the XR.
+// minDelay is the shortest requeue delay for a postponed deletion. A deletion waits until the XR's
+// status lists it, and that status update does not enqueue the XR, so the plan must requeue it.
 const minDelay = time.Second
 
-// waiting collects what a plan waits for.
+// waiting holds the requeue time and the verification that postponed writes need.
 type waiting struct {
-	// wake is the first time at which the plan changes without an event, or zero.
+	// wake is the earliest deadline, such as the end of a grace period, or zero if there is none.
 	wake time.Time
-	// irreversible is nil unless the plan needs a verification.
+	// irreversible lists the writes that need a verification. It is nil if the plan needs none.
 	irreversible *model.Irreversible
 }
 
@@ -32,8 +33,13 @@ func (p *planner) wakeAt(at time.Time) {
 
 func (p *planner) wakeIn(delay time.Duration) { p.wakeAt(p.Now.Add(delay)) }
 
-// verify reports whether writes whose grace periods have ended may happen now. If the input has no verification,
-// it asks for one. A watch that is behind holds only these writes, so it is not an error: lag describes it.
+// verify reports whether the plan may include irreversible writes whose grace periods have ended.
+// A stale cache can make a pipeline omit a resource, so the driver must first check the plan's
+// inputs against the API server. If it has not, verify requests that check and returns false.
+//
+// lag describes a cache that is behind. It is not an error, because the XR's other writes can
+// proceed. When the cache catches up, the grace periods restart, because the pipeline might have
+// desired the objects in the meantime.
 func (p *planner) verify(periods *model.GracePeriods, due model.Irreversible) (verified bool, lag string) {
 	v := p.Verification
 	if v == nil {
@@ -52,7 +58,8 @@ func (p *planner) verify(periods *model.GracePeriods, due model.Irreversible) (v
 	return false, v.Lag
 }
 
-// requestVerification adds the writes to those that Make returns as Plan.Irreversible.
+// requestVerification adds the writes to Plan.Irreversible, which makes the driver verify the
+// inputs and call Make again. Deletions and updates share one verification.
 func (p *planner) requestVerification(periods *model.GracePeriods, due model.Irreversible) {
 	all := cmp.Or(p.wait.irreversible, &model.Irreversible{})
 	all.Deletions = append(all.Deletions, due.Deletions...)
@@ -63,7 +70,8 @@ func (p *planner) requestVerification(periods *model.GracePeriods, due model.Irr
 	p.wait.irreversible = all
 }
 
-// inputs returns everything that the pipeline and the plan have read, except the XR and its revision.
+// inputs returns the cached reads that a verification must cover. It omits the XR, its revision
+// and the ProtectionPolicies, which the driver checks separately.
 func (p *planner) inputs() []dependency.Input {
 	inputs := slices.Clone(p.Desired.Pipeline.Inputs)
 	for _, o := range p.Observed.Composed {
