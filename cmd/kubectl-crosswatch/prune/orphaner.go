@@ -32,25 +32,28 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// roundInterval is shorter than pollInterval, because an orphaner reads one tree and waits many times.
+// roundInterval is the delay between two reads of the tree. It is shorter than pollInterval,
+// because an orphaner polls only one tree, and the waits of its steps add up.
 const roundInterval = 250 * time.Millisecond
 
-// An orphaner implements --all-resources: it deletes an XR or claim, and keeps the data below it.
+// An orphaner implements --all-resources: it deletes an XR or claim (the root), and keeps the
+// external resources and other objects that the root composes at any depth (the tree).
 //
-// It stores nothing of its own: each round reads the tree and takes the first step that is left. It
-// deletes no managed resource itself, so until its last write, the user can cancel by ending the pauses.
-// That write deletes the root, and the operator does the rest. The command confirms the deletion
-// only just before, so that admission denies it for as long as anything would be lost.
+// Each round reads the tree from the API server and continues at the first unfinished step, so the
+// user can run an interrupted command again. The orphaner never deletes a managed resource. Its
+// last write deletes the root, and until then the user can cancel by resuming the root. It sets the
+// allow-deletion annotation just before that write, so that admission denies any other client's
+// deletion of the root while data is still at risk.
 type orphaner struct {
 	*command
 
 	// composites has the kinds of all XRs and claims.
 	composites sets.Set[schema.GroupKind]
-	// tree is the last one that was read, with the results of later patches.
+	// tree is the result of the latest read. Each successful patch updates its node.
 	tree tree
 }
 
-// A step returns what it waits for, or "" if the next step can follow.
+// A step is idempotent. It returns "" when it is done, or else the text to follow "Waiting for".
 type step func(context.Context) (waitsFor string, err error)
 
 func (c *command) orphanAll(ctx context.Context, args []string) error {
@@ -88,7 +91,7 @@ func (c *command) orphanAll(ctx context.Context, args []string) error {
 }
 
 func (c *command) newOrphaner(ctx context.Context, args []string) (*orphaner, error) {
-	// This also refreshes the discovery cache, in which a removed version would hide its objects.
+	// This also refreshes the discovery cache. Objects read at a removed version would seem deleted.
 	kinds, err := c.ResolveCategories("claim", "composite")
 	if err != nil {
 		return nil, err
@@ -114,7 +117,8 @@ func (c *command) newOrphaner(ctx context.Context, args []string) (*orphaner, er
 	return o, err
 }
 
-// repeat runs a step until it waits for nothing. Each new wait is printed, and has its own timeout.
+// repeat polls a step until it is done. Whenever the step reports a new reason to wait, repeat
+// prints the reason and restarts the timeout.
 func (o *orphaner) repeat(ctx context.Context, run step) error {
 	seen := sets.New[string]()
 	deadline := time.Time{}
@@ -138,8 +142,9 @@ func (o *orphaner) repeat(ctx context.Context, run step) error {
 	})
 }
 
-// advance is done once the root is being deleted. If detaching an object ends the denial, a GitOps
-// tool may delete the root at once, so keepAll follows all other changes.
+// advance runs one round, and is done once the root is being deleted. After keepAll has detached
+// the last protected object, admission may let a GitOps tool delete the root. keepAll therefore
+// runs after all other steps that prepare the tree.
 func (o *orphaner) advance(ctx context.Context) (string, error) {
 	t, err := o.readTree(ctx, o.tree[0].id())
 	if err != nil {
@@ -168,14 +173,15 @@ func (o *orphaner) advance(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// pause works from the top down, because a running XR resumes the objects that it composes.
+// pause pauses each XR and claim only after its parent has reported its own pause. A parent that is
+// still reconciled would remove the pause from the objects that it composes.
 func (o *orphaner) pause(ctx context.Context) (waitsFor string, _ error) {
 	stopped := sets.New[*node](nil) // nil is the parent of the root.
 	for _, n := range o.tree.with(roleComposite) {
 		switch {
 		case !stopped.Has(n.parent):
 			continue
-		case !n.isMarked() && !n.IsDeleting(): // The mark would resume a deleted root.
+		case !n.isMarked() && !n.IsDeleting(): // PausePatch would resume a terminating root.
 			if err := o.patch(ctx, "pause", n, identity.PausePatch(true)); err != nil {
 				return "", err
 			}
@@ -188,7 +194,8 @@ func (o *orphaner) pause(ctx context.Context) (waitsFor string, _ error) {
 	return waitsFor, nil
 }
 
-// pausePublishers keeps providers from restoring the owners of connection Secrets.
+// pausePublishers pauses the managed resources that write connection Secrets. Otherwise a provider
+// would restore the owner reference of a detached Secret, which would then be garbage collected.
 func (o *orphaner) pausePublishers(ctx context.Context) (waitsFor string, _ error) {
 	for _, n := range o.tree.with(roleManaged) {
 		if _, publishes := protection.ConnectionSecret(n.Unstructured); !publishes || n.hasStopped() {
@@ -199,14 +206,15 @@ func (o *orphaner) pausePublishers(ctx context.Context) (waitsFor string, _ erro
 				return "", err
 			}
 		}
-		if len(n.GetFinalizers()) > 0 { // Otherwise, it may have no provider.
+		if len(n.GetFinalizers()) > 0 { // Without a finalizer, there may be no provider to wait for.
 			waitsFor = cmp.Or(waitsFor, fmt.Sprintf("the provider to pause %s", n))
 		}
 	}
 	return waitsFor, nil
 }
 
-// skipTeardowns keeps a pipeline from running again. It could create a managed resource that destroys.
+// skipTeardowns changes the Pipeline deletion policy to Background. A teardown would run the
+// pipeline again, which could create a managed resource that is not set to orphan.
 func (o *orphaner) skipTeardowns(ctx context.Context) (string, error) {
 	for _, n := range o.tree.with(roleComposite) {
 		if n.DeletionPolicy() == v1.DeletionPipeline {
@@ -219,7 +227,9 @@ func (o *orphaner) skipTeardowns(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// deleteUsages removes the label with which a deleted Usage would wait for its using object.
+// deleteUsages deletes the composed Usages, which could block the deletion of the tree. It first
+// removes the composite label, with which a Usage would wait until its using object is gone, and
+// replayDeletion, which could delete the used object.
 func (o *orphaner) deleteUsages(ctx context.Context) (waitsFor string, _ error) {
 	for _, n := range o.tree.with(roleUsage) {
 		replays, _, _ := unstructured.NestedBool(n.Object, "spec", "replayDeletion")
@@ -239,7 +249,8 @@ func (o *orphaner) deleteUsages(ctx context.Context) (waitsFor string, _ error) 
 	return waitsFor, nil
 }
 
-// keepAll changes the objects for which admission denies the root's deletion last.
+// keepAll detaches or orphans each object. The objects that the root's status lists as protected
+// come last, so that admission keeps denying the root's deletion until the others are safe.
 func (o *orphaner) keepAll(ctx context.Context) (string, error) {
 	kept := append(o.tree.with(roleOther), o.tree.with(roleManaged)...)
 	denied := o.tree[0].Records().ProtectedData.Resources
@@ -254,7 +265,7 @@ func (o *orphaner) keepAll(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// keep detaches an object, or makes a managed resource orphan, unless an earlier round has done so.
+// keep sets a managed resource to orphan, or detaches any other object. It is idempotent.
 func (o *orphaner) keep(ctx context.Context, n *node) error {
 	if n.role == roleOther {
 		if !n.isAtRisk() {
@@ -282,10 +293,12 @@ func (o *orphaner) keep(ctx context.Context, n *node) error {
 	return nil
 }
 
-// awaitAdmission tries every deletion. The operator resumes a managed resource whose deletion is denied,
-// and its provider would then own the connection Secret again.
+// awaitAdmission waits until admission allows a dry run of every deletion. If it denied a managed
+// resource's deletion later, the operator would resume that resource, and its provider would
+// restore the owner reference of the connection Secret.
 func (o *orphaner) awaitAdmission(ctx context.Context) (string, error) {
-	// The operator may know of resources that the XRs no longer reference. It does not update a deleted root's list.
+	// The status may list protected resources that the tree lacks, because no XR references them.
+	// The operator does not update that list on a terminating root, so a wait would never end.
 	if data := o.tree[0].Records().ProtectedData; !o.tree.covers(data) && !o.tree[0].IsDeleting() {
 		return fmt.Sprintf("the status of %s to stop listing %s as protected data", o.tree[0], data), nil
 	}
@@ -308,7 +321,8 @@ func needsConfirmation(err error) bool {
 	return err != nil && strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion+"=true")
 }
 
-// deleteRoot confirms the deletion, because managed resources that orphan still count as data.
+// deleteRoot sets the allow-deletion annotation and deletes the root. Admission requires the
+// annotation even if every protected managed resource is set to orphan.
 func (o *orphaner) deleteRoot(ctx context.Context) (string, error) {
 	root := o.tree[0]
 	if root.IsDeleting() {
@@ -327,7 +341,8 @@ func (o *orphaner) deleteRoot(ctx context.Context) (string, error) {
 	return "", err
 }
 
-// withdrawConfirmation protects the root again, because the user may still cancel and resume it.
+// withdrawConfirmation removes the allow-deletion annotation after a failed deletion. Otherwise the
+// root would be unprotected if the user canceled the command and resumed it.
 func (o *orphaner) withdrawConfirmation(ctx context.Context, root *node) error {
 	client, err := o.clientFor(root.id())
 	if err == nil {
@@ -337,7 +352,8 @@ func (o *orphaner) withdrawConfirmation(ctx context.Context, root *node) error {
 	return writeError("remove the annotation "+v1alpha1.AnnotationAllowDeletion+" from", root, err)
 }
 
-// awaitDeletion describes the deepest object that is left, because the others may be waiting for it.
+// awaitDeletion waits until the deleted objects are gone. It reports children before their parents,
+// because a parent may only be waiting for a child.
 func (o *orphaner) awaitDeletion(ctx context.Context) (string, error) {
 	o.tree = o.tree.deleted()
 	for len(o.tree) > 0 {
@@ -363,10 +379,10 @@ func (o *orphaner) awaitDeletion(ctx context.Context) (string, error) {
 // An object is a JSON object.
 type object = map[string]any
 
-// errChanged ends a round whose tree is outdated.
+// errChanged means that an object was changed or deleted after it was read. repeat then retries.
 var errChanged = errors.New("the object has changed")
 
-// patch applies a JSON merge patch to the version that was read, and updates the node.
+// patch sends a JSON merge patch with a resourceVersion precondition, and updates the node.
 func (o *orphaner) patch(ctx context.Context, action string, n *node, body object, subresources ...string) error {
 	client, err := o.clientFor(n.id())
 	if err != nil {
