@@ -61,6 +61,13 @@
 //
 // # Locks
 //
-// The lock order is Engine.mu, Manager.mu, then Controller.mu or a tracker's lock. causes.mu and
-// the queue's locks are leaf locks. No lock is held while waiting for a request, a sync or a channel.
+// Locks nest in these orders:
+//
+//	Engine.mu, Manager.mu, a tracker's lock
+//	Engine.mu, Controller.mu, causes.mu
+//	Queue.mu, the lock of the XR informer's cache
+//
+// The queue calls Controller.describe and Engine.mayPark under Queue.mu, so they take no lock of
+// the engine. forbiddenSet.mu and Writes.mu are leaf locks. None of these locks is held while
+// waiting for a request, a sync or a channel.
 package engine
