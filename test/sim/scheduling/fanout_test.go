@@ -79,7 +79,8 @@ func newSlowPlatform(t *testing.T) (*platform, *callLog) {
 	p := newPlatform(t, framework.AppKind, func(next functions.Handler) functions.Handler { return onTwoCores(calls.wrap(next)) })
 	rollouttest.RunProvider(p.Env)
 	if framework.IsSimulated() {
-		isRequest := func(r faults.Request) bool { return !faults.Watches(r) }
+		// controller-runtime holds a mutex during discovery, so a delay there would stop the clock.
+		isRequest := func(r faults.Request) bool { return r.Resource != "" && !faults.Watches(r) }
 		t.Cleanup(p.Cluster.Operator.Proxy.Inject(faults.Fault{On: isRequest, Delay: 20 * time.Millisecond}).Heal)
 	}
 	return p, calls
