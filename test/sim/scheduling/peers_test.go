@@ -4,7 +4,9 @@
 package scheduling
 
 import (
+	"errors"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -55,6 +57,39 @@ func TestMigrationGuideStopsXRsThatWakeEachOther(t *testing.T) {
 		readSample(t, "docs/migrate/replace-crossplane.md", "peers-policy.yaml", policy)
 		policy.Name = env.Namespace
 		policy.Spec.Kinds = []v1alpha1.KindSelector{{Group: kind.Group, Kind: kind.Kind}}
+		env.Create(policy)
+		env.WaitAtRest()
+	})
+}
+
+// Each failure and each recovery changes an XR's Synced condition. That event enqueues the other XRs
+// before their backoff ends, which is why some seeds of TestRangesInStatusesNeverOverlap are slow.
+func TestWatchPolicyStopsIntermittentFailuresFromWakingPeers(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		const peers = 6
+		env := framework.Parallel(t)
+		kind := env.DefineKind("FlakyPeer")
+		var calls atomic.Int64
+		env.ServeFunction("flaky", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			<-time.After(100 * time.Millisecond)
+			if calls.Add(1)%4 == 0 {
+				return nil, errors.New("an intermittent failure")
+			}
+			rsp := respond.To(req)
+			respond.Require(rsp, "peers", selectorOf(kind, nil))
+			respond.TTL(rsp, time.Hour)
+			return rsp, nil
+		})
+		env.CreateComposition(kind, framework.Step("flaky", nil))
+		for i := range peers {
+			env.CreateXR(kind, fmt.Sprint("peer-", i), nil)
+		}
+		env.Eventually("the XRs to wake each other", func() (bool, string) { return calls.Load() > 30*peers, fmt.Sprint(calls.Load(), " calls") })
+
+		policy := &v1alpha1.WatchPolicy{}
+		policy.Name = env.Namespace
+		policy.Spec.Kinds = []v1alpha1.KindSelector{{Group: kind.Group, Kind: kind.Kind}}
+		policy.Spec.ReactTo = []string{".status.value"}
 		env.Create(policy)
 		env.WaitAtRest()
 	})

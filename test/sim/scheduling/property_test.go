@@ -195,7 +195,7 @@ func newAllocator(t *testing.T, kind schema.GroupVersionKind) *framework.Env {
 		}
 		respond.Status(rsp, object{"value": own})
 		return rsp, nil
-	})
+	}).CountOnly()
 	env.CreateComposition(xrKindOf(kind), framework.Step("ranges", nil))
 	return env
 }
