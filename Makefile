@@ -209,12 +209,14 @@ test-all: build controlplane test-modules test-integration ## Run all tests that
 	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/e2e/... ./test/sim/... ./test/framework/... ./test/bench/... $(ARGS)
 	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestTenantReaches|TestAPIServer|Missed|TestOperatorMatches' ./test/sim/... $(ARGS)
 
-RACE_SIM ?= ./test/sim/...
+.PHONY: test-race race-packages race-simulations
+test-race: race-packages race-simulations ## Run the unit tests, the short simulations and the engine's integration tests with the race detector. Needs a C compiler.
 
-.PHONY: test-race
-test-race: controlplane ## Run the unit tests, the short simulations and the engine's integration tests with the race detector. Needs a C compiler.
+race-packages: controlplane
 	CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci ./test/integration/engine $(filter-out ./docs ./hack/...,$(UNIT)) $(ARGS)
-	SEEDS=1 CGO_ENABLED=1 $(GO_TEST) -race -count 1 -short $(RACE_SIM) $(ARGS)
+
+race-simulations:
+	SEEDS=1 CGO_ENABLED=1 $(GO_TEST) -race -count 1 -short ./test/sim/... $(ARGS)
 
 .PHONY: test-sim
 test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run only the simulated scenarios, with SEED=1. SERVER=real uses a control plane.
