@@ -999,6 +999,33 @@ func TestDeletedXRRecreatesNoResource(t *testing.T) {
 	}
 }
 
+// The cache has the object without the XR's owner reference, and may lack the XR's deletion.
+func TestDisownedObjectKeepsItsGuardOnlyIfTheXRWasDeleted(t *testing.T) {
+	for _, deleted := range []bool{false, true} {
+		f := newFixture(t, v1.ScopeNamespaced, "render")
+		f.desires("render", map[string]object{"a": thing("a", object{"n": 1})})
+		if _, err := f.compose(t); err != nil {
+			t.Fatal(err)
+		}
+		cached := f.app()
+		cached.SetDeletionPolicy(v1.DeletionPipeline)
+		if deleted {
+			f.Remove(apps, namespace, appName)
+		}
+		f.Edit(things, f.Get(things, namespace, "a"), "garbage-collector", func(o object) {
+			live := unstructured.Unstructured{Object: o}
+			live.SetLabels(map[string]string{xr.LabelTeardownGuard: string(cached.GetUID())})
+			live.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "b", UID: "b"}})
+		})
+		f.desires("render", nil)
+
+		_, err := f.composeXR(t.Context(), cached)
+		if guarded := xr.IsGuardedBy(f.Get(things, namespace, "a"), cached); guarded != deleted {
+			t.Errorf("the XR was deleted: %t, and the object is guarded: %t; error: %v", deleted, guarded, err)
+		}
+	}
+}
+
 // In a foreground deletion, the garbage collector removes the XR's reference from an object with a second owner.
 func TestTeardownDoesNotRestoreAReferenceThatWasJustRemoved(t *testing.T) {
 	f := newFixture(t, v1.ScopeNamespaced, "render")

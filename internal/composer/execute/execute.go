@@ -83,6 +83,13 @@ func TeardownLabels(ctx context.Context, c *cluster.Client, v *model.Values) (_ 
 		if want == xr.IsGuardedBy(object, v.Job.XR) || object.GetDeletionTimestamp() != nil || v.Results.HasDeleted(o) {
 			continue
 		}
+		// The garbage collector may have removed the owner reference for a deletion that the cache has
+		// yet to see. The teardown then recognizes the object only by this label.
+		if v.Job.Guarded && !want && !v.Job.XR.IsDeleting() {
+			if err := e.verifyXR(ctx); err != nil {
+				return e.results, errors.Join(failure, err)
+			}
+		}
 		labels := map[string]any{xr.LabelTeardownGuard: nil}
 		if want {
 			labels[xr.LabelTeardownGuard] = v.Job.XR.GetUID()
