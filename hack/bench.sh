@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 list() {
 	cat <<-END
-		platform     WORKLOADS=xrs,ttl,chain,wide,scheduler,provider, locally or on the engine in CLUSTER (15 minutes)
+		platform     WORKLOADS=xrs,ttl,chain,wide,contention,scheduler,provider, locally or on the engine in CLUSTER (20 minutes)
 		chart        A chart and a table of the platform results in the files RESULTS
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)
 		queue        The queue's time for each XR of a fan-out to 100,000 (10 seconds)

@@ -18,7 +18,7 @@ import (
 	watchtools "k8s.io/client-go/tools/watch"
 )
 
-// waitTimeout limits each wait.
+// waitTimeout limits each wait that has no deadline of its own.
 const waitTimeout = 5 * time.Minute
 
 // statusObserver records when each object first reports an expected value in its status.
@@ -27,6 +27,7 @@ type statusObserver struct {
 	match    func(*unstructured.Unstructured) bool // nil until the first expectation; guarded by mu
 	expected string                                // describes match; guarded by mu
 	ready    bool                                  // whether only Ready objects count; guarded by mu
+	deleted  bool                                  // whether only deletions count; guarded by mu
 	seen     map[string]time.Time                  // by object; guarded by mu
 	watchErr error                                 // guarded by mu
 }
@@ -64,6 +65,9 @@ func (o *statusObserver) handleEvent(event watch.Event) {
 	obj, ok := event.Object.(*unstructured.Unstructured)
 	if event.Type == watch.Error || !ok {
 		o.watchErr = fmt.Errorf("the status watch closed: %v", event.Object)
+		return
+	}
+	if o.deleted && event.Type != watch.Deleted {
 		return
 	}
 	if o.ready && !isTrue(obj, "Ready") {
@@ -115,6 +119,14 @@ func (o *statusObserver) expectFunc(description string, match func(*unstructured
 	o.seen = map[string]time.Time{}
 }
 
+// expectDeletion makes the observer count only deletions from now on.
+func (o *statusObserver) expectDeletion() {
+	o.mu.Lock()
+	o.deleted = true
+	o.mu.Unlock()
+	o.expectFunc("their deletion", func(*unstructured.Unstructured) bool { return true })
+}
+
 // timeUntil returns the time from the start of action until count objects are as expected.
 func (o *statusObserver) timeUntil(ctx context.Context, count int, action func() error) (time.Duration, error) {
 	started := time.Now()
@@ -125,7 +137,7 @@ func (o *statusObserver) timeUntil(ctx context.Context, count int, action func()
 	if err != nil {
 		return 0, err
 	}
-	return slices.Max(took), nil
+	return took[count-1], nil
 }
 
 // latencies waits until count objects report the value, and returns their sorted latencies.
@@ -148,10 +160,13 @@ func (o *statusObserver) latencies(ctx context.Context, since time.Time, count i
 	return took, nil
 }
 
-// eventually polls until ok returns true or an error, or waitTimeout expires.
+// eventually polls until ok returns true or an error, or the deadline passes.
 func eventually(ctx context.Context, description string, ok func() (bool, error)) error {
-	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
-	defer cancel()
+	if _, limited := ctx.Deadline(); !limited {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, waitTimeout)
+		defer cancel()
+	}
 	ticker := time.NewTicker(5 * time.Millisecond)
 	defer ticker.Stop()
 	for {

@@ -20,6 +20,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
@@ -39,6 +40,7 @@ const (
 	platformName = "platform"
 	platformOut  = "bin/platform"
 	newDomain    = "new.example.org"
+	managedPerXR = 5
 	// latencySamples is small enough that all edits are made within one response TTL of the
 	// change phase, while the other XRs are idle.
 	latencySamples = 7
@@ -71,13 +73,13 @@ func parsePlatformOptions(args []string) (o platformOptions, err error) {
 	flags.StringVar(&o.out, "out", platformOut, "Directory for the results.")
 	flags.StringVar(&o.profiles, "profiles", "", "Directory for CPU profiles. If empty, none are recorded.")
 	flags.StringVar(&o.note, "note", "", "Text to record with the results, such as how the programs were built.")
-	names := flags.String("workloads", strings.Join(comparison.Workloads, ","), "Comma-separated workloads to run.")
+	names := flags.String("workloads", "xrs,ttl,chain,wide,contention,scheduler,provider", "Comma-separated workloads to run.")
 	flags.IntVar(&o.xrs, "xrs", 200, "Number of XRs.")
 	flags.DurationVar(&o.rest, "rest", 2*time.Minute, "Duration of each phase at rest.")
 	flags.IntVar(&o.chain, "chain", 50, "Number of resources in the chain.")
 	flags.IntVar(&o.width, "width", 1000, "Number of resources of the wide XR.")
 	flags.IntVar(&o.crds, "crd-count", 442, "Number of CRDs of the large provider.")
-	flags.DurationVar(&o.limit, "limit", 2*time.Minute, "Time limit of each phase of the chain, wide and scheduler workloads.")
+	flags.DurationVar(&o.limit, "limit", 5*time.Minute, "Time limit of each phase. Shorter waits, such as for one XR, get a fifth of it.")
 	flags.StringVar(&o.variant, "variant", "", "Variant of the scheduler workload: lean, reactTo, minInterval or example.")
 	flags.StringVar(&o.unthrottled, "unthrottled", "", "Package of a provider-nop without a client rate limit, for that cluster.")
 	crdDir := flags.String("crds", "", "Directory of YAML files with one CRD each. If empty, the CRDs are generated.")
@@ -87,20 +89,15 @@ func parsePlatformOptions(args []string) (o platformOptions, err error) {
 	if min(o.xrs, o.chain, o.width, o.crds) < 1 {
 		return o, errors.New("--xrs, --chain, --width and --crd-count must be at least 1")
 	}
-	if o.limit <= 0 || o.limit > waitTimeout {
-		return o, fmt.Errorf("--limit must be positive and at most %s", waitTimeout)
+	if o.limit <= 0 {
+		return o, errors.New("--limit must be positive")
 	}
 	if _, ok := schedulerVariants[o.variant]; !ok {
 		return o, fmt.Errorf("--variant: there is no variant %q", o.variant)
 	}
 	o.workloads = strings.Split(*names, ",")
-	for _, name := range o.workloads {
-		if !slices.Contains(comparison.Workloads, name) {
-			return o, fmt.Errorf("--workloads: %q is not one of %s", name, comparison.Workloads)
-		}
-	}
-	if o.runs(comparison.TTL) && !o.runs(comparison.XRs) {
-		return o, errors.New("--workloads: ttl uses the XRs of another workload: add xrs")
+	if err := o.checkWorkloads(); err != nil {
+		return o, fmt.Errorf("--workloads: %w", err)
 	}
 	if *crdDir != "" {
 		if o.crdFiles, err = filepath.Glob(filepath.Join(*crdDir, "*.yaml")); len(o.crdFiles) < o.crds {
@@ -110,12 +107,30 @@ func parsePlatformOptions(args []string) (o platformOptions, err error) {
 	return o, nil
 }
 
+func (o *platformOptions) checkWorkloads() error {
+	for _, name := range o.workloads {
+		if !slices.Contains(comparison.Workloads, name) {
+			return fmt.Errorf("%q is not one of %s", name, comparison.Workloads)
+		}
+	}
+	if o.runs(comparison.TTL) && !o.runs(comparison.XRs) {
+		return errors.New("ttl uses the XRs of another workload: add xrs")
+	}
+	if o.runs(comparison.Throttled) && (o.cluster == "" || o.unthrottled != "") {
+		return errors.New("throttled needs the published provider-nop: set CLUSTER, and do not set UNTHROTTLED")
+	}
+	return nil
+}
+
 func (o *platformOptions) runs(workload string) bool { return slices.Contains(o.workloads, workload) }
 
 // composes reports whether any workload needs the functions.
 func (o *platformOptions) composes() bool {
-	return o.runs(comparison.XRs) || o.runs(comparison.Chain) || o.runs(comparison.Wide) || o.runs(comparison.Scheduler)
+	return slices.ContainsFunc(o.workloads, func(name string) bool { return name != comparison.Provider })
 }
+
+// shortLimit is the time limit of a wait for a few XRs, or for a function to become idle.
+func (o *platformOptions) shortLimit() time.Duration { return o.limit / 5 }
 
 func runPlatform(ctx context.Context, args []string) error {
 	o, err := parsePlatformOptions(args)
@@ -166,10 +181,11 @@ type platformRun struct {
 
 	// The local or the cluster mode sets these fields before it measures a workload.
 	engine          *monitoredOperator // has only a process in a cluster
-	serviceAccount  string             // of the engine
-	functions       []scraper          // in pipeline order
-	exampleFunction scraper            // set only for the scheduler variants that call it
-	pushOptions     []remote.Option    // for the registry
+	control         engineControl
+	serviceAccount  string          // of the engine
+	functions       []scraper       // in pipeline order
+	exampleFunction scraper         // set only for the scheduler variants that call it
+	pushOptions     []remote.Option // for the registry
 }
 
 func newPlatformRun(o platformOptions, cfg *rest.Config) (*platformRun, error) {
@@ -192,7 +208,7 @@ func newPlatformRun(o platformOptions, cfg *rest.Config) (*platformRun, error) {
 			Workloads: o.workloads,
 			Parameters: comparison.Parameters{
 				XRs: o.xrs, RestSeconds: o.rest.Seconds(), Chain: o.chain, Width: o.width, CRDs: o.crds, GeneratedCRDs: o.crdFiles == nil,
-				Unthrottled: o.unthrottled != "",
+				Unthrottled: o.unthrottled != "", ShortLimitSeconds: o.shortLimit().Seconds(),
 			},
 		},
 	}, nil
@@ -211,7 +227,7 @@ func describeMachine() (string, error) {
 	return fmt.Sprintf("%d CPUs (%s%s), %.0f GiB", runtime.NumCPU(), runtime.GOARCH, model, kib/(1<<20)), nil
 }
 
-// measureCompositions runs the selected workloads that create XRs. Each leaves its XRs paused.
+// measureCompositions runs the selected workloads that create XRs. Each pauses or deletes its XRs.
 func (r *platformRun) measureCompositions(ctx context.Context) error {
 	ctx, stopObserver := context.WithCancel(ctx)
 	defer stopObserver()
@@ -221,7 +237,10 @@ func (r *platformRun) measureCompositions(ctx context.Context) error {
 		if r.runs(comparison.TTL) {
 			steps = append(steps, r.measureLongTTL)
 		}
-		steps = append(steps, func(ctx context.Context) error { return r.pauseAll(ctx, apps) })
+		steps = append(steps, r.measureRestart, r.measureDeletions)
+	}
+	if r.runs(comparison.Throttled) {
+		steps = append(steps, r.measureThrottled)
 	}
 	if r.runs(comparison.Chain) {
 		steps = append(steps, r.measureChain)
@@ -229,7 +248,7 @@ func (r *platformRun) measureCompositions(ctx context.Context) error {
 	if r.runs(comparison.Wide) {
 		steps = append(steps, r.measureWide)
 	}
-	if r.runs(comparison.Scheduler) {
+	if r.runs(comparison.Contention) || r.runs(comparison.Scheduler) {
 		steps = append(steps, r.measureScheduler)
 	}
 	for _, step := range steps {
@@ -258,11 +277,20 @@ func (r *platformRun) save() error {
 	return writeFile(r.out, name, append(raw, '\n'))
 }
 
+// readPlatform returns the objects of a platform whose XRs have the given number of managed resources.
+func (r *platformRun) readPlatform(managed int) ([]*unstructured.Unstructured, error) {
+	return readManifests("test/bench/testdata/platform.yaml", "PROVIDER", r.result.Parameters.Provider, "MANAGED", strconv.Itoa(managed))
+}
+
 // warmUp installs the platform and composes one XR, so that no phase waits for permissions or
 // connections. It then pauses that XR, which keeps it out of the results.
-func (r *platformRun) warmUp(ctx context.Context) (err error) {
+func (r *platformRun) warmUp(ctx context.Context) error {
 	const name = "warm-up"
-	if err := r.createFile(ctx, "test/bench/testdata/platform.yaml", "PROVIDER", r.result.Parameters.Provider); err != nil {
+	objects, err := r.readPlatform(managedPerXR)
+	if err != nil {
+		return err
+	}
+	if err := r.createObjects(ctx, objects...); err != nil {
 		return err
 	}
 	if err := r.env.waitServed(ctx, apps); err != nil {
@@ -318,15 +346,13 @@ func (r *platformRun) measureStaged(ctx context.Context) error {
 		name := "staged-" + strconv.Itoa(i)
 		spec := map[string]any{size: name, "crossplane": map[string]any{"compositionRef": map[string]any{"name": "staged"}}}
 		observer.expect(size, name)
-		started := time.Now()
-		if err := r.env.create(ctx, apps, name, spec); err != nil {
-			return err
-		}
-		took, err := observer.latencies(ctx, started, 1)
+		took, err := r.sample(ctx, func(ctx context.Context) (time.Duration, error) {
+			return observer.timeUntil(ctx, 1, func() error { return r.env.create(ctx, apps, name, spec) })
+		})
 		if err := errors.Join(err, r.pause(ctx, apps, name), sleep(ctx, r.providerPause())); err != nil {
 			return fmt.Errorf("staged XR: %w", err)
 		}
-		r.result.Staged = append(r.result.Staged, float64(took[0].Milliseconds())/1000)
+		r.result.Staged = append(r.result.Staged, float64(took.Milliseconds())/1000)
 	}
 	fmt.Printf("%s: staged: %v s\n", r.result.Engine, r.result.Staged)
 	return nil
@@ -338,7 +364,7 @@ func (r *platformRun) measureStaged(ctx context.Context) error {
 func (r *platformRun) measureCreations(ctx context.Context) error {
 	for i := range latencySamples {
 		name := "lone-" + strconv.Itoa(i)
-		took, err := r.createOne(ctx, name)
+		took, err := r.sample(ctx, func(ctx context.Context) (time.Duration, error) { return r.createOne(ctx, name) })
 		if err := errors.Join(err, r.pause(ctx, apps, name), sleep(ctx, r.providerPause())); err != nil {
 			return fmt.Errorf("creation of one XR: %w", err)
 		}
@@ -348,7 +374,7 @@ func (r *platformRun) measureCreations(ctx context.Context) error {
 }
 
 func (r *platformRun) measurePhases(ctx context.Context) error {
-	if err := r.runPhase(ctx, platformPhase{name: "create", result: &r.result.Create, action: r.createAll, settle: r.waitQuiet}); err != nil {
+	if err := r.runPhase(ctx, r.fleetPhase("create", &r.result.Create, r.createAll)); err != nil {
 		return err
 	}
 	// All responses of a new function expire at the end of its rollout period, which is not a cost at rest.
@@ -361,7 +387,14 @@ func (r *platformRun) measurePhases(ctx context.Context) error {
 	if err := r.runPhase(ctx, platformPhase{name: "rest", result: &r.result.Rest, action: r.idle}); err != nil {
 		return err
 	}
-	return r.runPhase(ctx, platformPhase{name: "change", result: &r.result.Change, action: r.changeEnvironment, settle: r.waitQuiet})
+	return r.runPhase(ctx, r.fleetPhase("change", &r.result.Change, r.changeEnvironment))
+}
+
+func (r *platformRun) measureThrottled(ctx context.Context) error {
+	if err := r.runPhase(ctx, r.fleetPhase("throttled", &r.result.Throttled, r.createAll)); err != nil {
+		return err
+	}
+	return r.pauseAll(ctx, apps)
 }
 
 // measureLongTTL repeats the phase at rest with responses that do not expire during it.
@@ -386,7 +419,6 @@ func (r *platformRun) runPhase(ctx context.Context, p platformPhase) error {
 	if err := r.engine.profileCPU(ctx, p.name, func() error { return r.measurePhase(ctx, p) }); err != nil {
 		return fmt.Errorf("phase %s: %w", p.name, err)
 	}
-	fmt.Printf("%s: %s: %s\n", r.result.Engine, p.name, p.result)
 	return nil
 }
 
@@ -418,10 +450,12 @@ func (r *platformRun) editOne(ctx context.Context, name string) (time.Duration, 
 }
 
 func (r *platformRun) changeEnvironment(ctx context.Context) (time.Duration, error) {
+	return r.timeUntilShown(ctx, r.xrs, "domain", newDomain, func() error { return r.setDomain(ctx, newDomain) })
+}
+
+func (r *platformRun) setDomain(ctx context.Context, domain string) error {
 	configs := schema.GroupVersionResource{Group: "apiextensions.crossplane.io", Version: "v1beta1", Resource: "environmentconfigs"}
-	return r.timeUntilShown(ctx, r.xrs, "domain", newDomain, func() error {
-		return r.patch(ctx, configs, platformName, fmt.Sprintf(`{"data":{"domain":%q}}`, newDomain))
-	})
+	return r.patch(ctx, configs, platformName, fmt.Sprintf(`{"data":{"domain":%q}}`, domain))
 }
 
 func (r *platformRun) patch(ctx context.Context, resource schema.GroupVersionResource, name, patch string) error {
@@ -431,6 +465,9 @@ func (r *platformRun) patch(ctx context.Context, resource schema.GroupVersionRes
 
 // checkSecrets fails if the engine reported the change in an XR's status without applying it.
 func (r *platformRun) checkSecrets(ctx context.Context) error {
+	if r.result.Change.TimedOut {
+		return nil
+	}
 	secrets, err := r.kube.CoreV1().Secrets(platformName).List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return err
@@ -445,7 +482,7 @@ func (r *platformRun) checkSecrets(ctx context.Context) error {
 // measureEdits uses another XR for each sample, so that every change is an isolated one.
 func (r *platformRun) measureEdits(ctx context.Context) error {
 	for i := range min(latencySamples, r.xrs) {
-		edit, err := r.editOne(ctx, "xr-"+strconv.Itoa(i))
+		edit, err := r.sample(ctx, func(ctx context.Context) (time.Duration, error) { return r.editOne(ctx, "xr-"+strconv.Itoa(i)) })
 		if err := errors.Join(err, sleep(ctx, time.Second)); err != nil {
 			return fmt.Errorf("edit of one XR: %w", err)
 		}

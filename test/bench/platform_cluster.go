@@ -19,6 +19,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -57,6 +58,7 @@ func measureClusterPlatform(ctx context.Context, o platformOptions) error {
 		return err
 	}
 	r.result.Parameters.Provider = "nop"
+	r.control = engineDeployment{r}
 	r.pushOptions = []remote.Option{remote.WithAuthFromKeychain(authn.DefaultKeychain)}
 	return r.measureCluster(ctx)
 }
@@ -105,6 +107,32 @@ func (r *platformRun) findEngine(ctx context.Context) error {
 	r.result.Engine, r.result.Version = cmp.Or(r.label, engineNames[r.serviceAccount]), container.Image
 	r.result.Args, r.result.Limits = container.Args, container.Resources.Limits
 	return nil
+}
+
+// engineDeployment scales the engine's Deployment, which both engines name after their ServiceAccount.
+type engineDeployment struct{ *platformRun }
+
+func (d engineDeployment) stop(ctx context.Context) error {
+	if err := d.scale(ctx, 0); err != nil {
+		return err
+	}
+	return eventually(ctx, "the engine to exit", func() (bool, error) {
+		_, err := d.engine.cpu()
+		return errors.Is(err, os.ErrNotExist), nil
+	})
+}
+
+func (d engineDeployment) start(ctx context.Context) error {
+	if err := d.scale(ctx, 1); err != nil {
+		return err
+	}
+	return retrySetup(ctx, func() error { return d.findEngine(ctx) })
+}
+
+func (d engineDeployment) scale(ctx context.Context, replicas int) error {
+	patch := fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, replicas)
+	_, err := d.kube.AppsV1().Deployments(installation.Namespace).Patch(ctx, d.serviceAccount, types.MergePatchType, patch, metav1.PatchOptions{})
+	return err
 }
 
 // findPID finds the process of a pod with one container. The pod proxy cannot provide its CPU time,

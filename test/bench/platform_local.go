@@ -74,6 +74,7 @@ func (l *localPlatform) onNewPlane(ctx context.Context, o platformOptions, actio
 	if l.platformRun != nil {
 		r.result = l.result
 	}
+	r.control = l
 	l.platformRun, l.local, l.children = r, env, nil
 	return l.stopChildren(action())
 }
@@ -174,6 +175,10 @@ func (l *localPlatform) startProvider(ctx context.Context) error {
 		l.provider, "--kubeconfig="+l.local.Plane.Kubeconfig(), "--creation-time=1s")
 	return err
 }
+
+func (l *localPlatform) stop(context.Context) error { return l.engine.stop() }
+
+func (l *localPlatform) start(ctx context.Context) error { return l.startEngine(ctx) }
 
 // startEngine starts the operator. Unlike the other benchmarks, it does not extend response TTLs.
 func (l *localPlatform) startEngine(ctx context.Context, flags ...string) error {

@@ -34,10 +34,13 @@ const (
 // A scraper returns the metrics of one process.
 type scraper func(context.Context) (metrics, error)
 
+// A timedAction makes a change, and returns the time until it took effect.
+type timedAction func(context.Context) (time.Duration, error)
+
 type platformPhase struct {
 	name   string
 	result *comparison.Phase
-	action func(context.Context) (time.Duration, error)
+	action timedAction
 	// settle, if set, extends the counts after the action. It reports whether the engine became quiet.
 	settle func(context.Context) (bool, error)
 	// limit, if set, ends the action without failing the benchmark.
@@ -57,6 +60,17 @@ func (p platformPhase) runAction(ctx context.Context) (took time.Duration, timed
 		return p.limit, true, nil
 	}
 	return took, false, err
+}
+
+// fleetPhase returns a phase whose action affects all XRs of the platform.
+func (r *platformRun) fleetPhase(name string, result *comparison.Phase, action timedAction) platformPhase {
+	return platformPhase{name: name, result: result, action: action, settle: r.waitQuiet, limit: r.limit}
+}
+
+// sample times an action on one XR. It returns the short limit if the action did not finish by then.
+func (r *platformRun) sample(ctx context.Context, action timedAction) (time.Duration, error) {
+	took, _, err := platformPhase{action: action, limit: r.shortLimit()}.runAction(ctx)
+	return took, err
 }
 
 // platformCounters are totals since each process started. CPU times are in seconds.
@@ -101,6 +115,7 @@ func (r *platformRun) readCounters(ctx context.Context) (platformCounters, error
 // measurePhase reads the counters outside the interval in which it counts requests, because the
 // operator sends requests to authorize a scrape.
 func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
+	engine := r.engine
 	before, beforeErr := r.readCounters(ctx)
 	log, logErr := r.env.audit.FromNow()
 	if err := errors.Join(beforeErr, logErr); err != nil {
@@ -116,6 +131,10 @@ func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
 		return err
 	}
 	ended := time.Now()
+	if r.engine != engine { // The counters of the new process started at zero.
+		before.engineCPU = 0
+		before.reconciles = 0
+	}
 	after, afterErr := r.readCounters(ctx)
 	resident, residentErr := r.engine.memory()
 	peak, peakErr := r.engine.peakMemory()
@@ -136,6 +155,7 @@ func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
 	if p.settle != nil && !p.mayBeSilent && !timedOut && p.result.Requests == 0 {
 		return fmt.Errorf("%s has no requests of %s: log all requests at level Metadata, without rotation", log.Path, user)
 	}
+	fmt.Printf("%s: %s: %s\n", r.result.Engine, p.name, p.result)
 	return nil
 }
 

@@ -77,28 +77,40 @@ func (r *platformRun) measureScheduler(ctx context.Context) error {
 	}
 	stopAgent := agent.Start(ctx, r.admin, serverStartupTime)
 	defer stopAgent()
-	if err := s.createFleet(ctx); err != nil {
+	var err error
+	if s.placements, err = s.env.observe(ctx, modelDeployments); err != nil {
 		return err
 	}
-	for _, p := range []platformPhase{
-		{name: "first_cluster", result: &r.result.FirstCluster, action: s.placeFleet},
-		{name: "place_idle", result: &comparison.Phase{}, action: s.placeOnIdleFleet},
-		{name: "arrivals", result: &r.result.Arrivals, action: s.placeInTurn},
-		{name: "fan_out", result: &r.result.FanOut, action: s.timeFanOut, mayBeSilent: true},
-		{name: "heartbeats", result: &r.result.Heartbeats, action: s.sendHeartbeats, mayBeSilent: true},
-		{name: "contenders", result: &comparison.Phase{}, action: s.createContenders},
-		{name: "contention", result: &r.result.Contention, action: s.placeContenders},
-	} {
-		p.limit = r.limit
-		p.settle = s.settle
-		if err := r.runPhase(ctx, p); err != nil {
+	if s.runs(comparison.Contention) {
+		if err := s.measureContention(ctx); err != nil {
 			return err
 		}
 	}
-	if err := s.countOverbooked(ctx); err != nil {
-		return err
+	if s.runs(comparison.Scheduler) {
+		if err := s.measureFleet(ctx); err != nil {
+			return err
+		}
 	}
 	return errors.Join(r.pauseAll(ctx, modelDeployments), r.pauseAll(ctx, modelReplicas), r.pauseAll(ctx, inferenceClusters))
+}
+
+func (s *schedulerRun) measureFleet(ctx context.Context) error {
+	if err := s.createWaiting(ctx, fleetPrefix); err != nil {
+		return err
+	}
+	for _, p := range []platformPhase{
+		{name: "first_cluster", result: &s.result.FirstCluster, action: s.placeFleet, limit: s.limit},
+		{name: "place_idle", result: &comparison.Phase{}, action: s.placeOnIdleFleet},
+		{name: "arrivals", result: &s.result.Arrivals, action: s.placeInTurn, limit: s.shortLimit()},
+		{name: "fan_out", result: &s.result.FanOut, action: s.timeFanOut, limit: s.shortLimit(), mayBeSilent: true},
+		{name: "heartbeats", result: &s.result.Heartbeats, action: s.sendHeartbeats, mayBeSilent: true},
+	} {
+		p.settle = s.settle
+		if err := s.runPhase(ctx, p); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *schedulerRun) install(ctx context.Context) error {
@@ -125,26 +137,18 @@ func (s *schedulerRun) install(ctx context.Context) error {
 	return s.env.waitServed(ctx, modelDeployments)
 }
 
-// createFleet creates the XRs, and waits until each has found that there is no cluster.
-func (s *schedulerRun) createFleet(ctx context.Context) (err error) {
-	if s.placements, err = s.env.observe(ctx, modelDeployments); err != nil {
-		return err
-	}
-	if _, err := s.createWaiting(ctx, fleetPrefix, s.xrs); err != nil {
-		return err
-	}
-	_, err = s.settle(ctx)
-	return err
-}
-
-// createWaiting creates XRs, and returns the time until each has found no room.
-func (s *schedulerRun) createWaiting(ctx context.Context, prefix string, count int) (time.Duration, error) {
+// createWaiting creates the XRs, and waits until each has found that there is no cluster.
+func (s *schedulerRun) createWaiting(ctx context.Context, prefix string) error {
 	s.placements.expectFunc("no placement", func(xr *unstructured.Unstructured) bool {
 		return strings.HasPrefix(xr.GetName(), prefix) && hasScheduled(xr, 0)
 	})
-	return s.placements.timeUntil(ctx, count, func() error {
-		return s.env.each(count, func(_ string, i int) error { return s.createXR(ctx, prefix+strconv.Itoa(i)) })
-	})
+	if _, err := s.placements.timeUntil(ctx, s.xrs, func() error {
+		return s.env.each(s.xrs, func(_ string, i int) error { return s.createXR(ctx, prefix+strconv.Itoa(i)) })
+	}); err != nil {
+		return err
+	}
+	_, err := s.settle(ctx)
+	return err
 }
 
 func isServing(xr *unstructured.Unstructured) bool {
@@ -161,7 +165,7 @@ func (s *schedulerRun) createXR(ctx context.Context, name string) error {
 }
 
 func (s *schedulerRun) settle(ctx context.Context) (bool, error) {
-	return waitFunctionQuiet(ctx, s.function, schedulerQuietPeriod+s.delay, s.limit)
+	return waitFunctionQuiet(ctx, s.function, schedulerQuietPeriod+s.delay, s.shortLimit())
 }
 
 func (s *schedulerRun) addCluster(ctx context.Context, name string, gpus int) error {
@@ -179,14 +183,10 @@ func (s *schedulerRun) placeFleet(ctx context.Context) (time.Duration, error) {
 	})
 }
 
-// placeOne creates an XR, and appends the time until it is Ready to the samples.
-func (s *schedulerRun) placeOne(ctx context.Context, name string, samples *[]float64) error {
+// placeOne creates an XR, and returns the time until it is Ready.
+func (s *schedulerRun) placeOne(ctx context.Context, name string) (time.Duration, error) {
 	s.placements.expectFunc("a Ready replica", func(xr *unstructured.Unstructured) bool { return xr.GetName() == name && isServing(xr) })
-	took, err := s.placements.timeUntil(ctx, 1, func() error { return s.createXR(ctx, name) })
-	if err == nil {
-		*samples = append(*samples, milliseconds(took))
-	}
-	return err
+	return s.placements.timeUntil(ctx, 1, func() error { return s.createXR(ctx, name) })
 }
 
 func (s *schedulerRun) placeOnIdleFleet(ctx context.Context) (time.Duration, error) {
@@ -197,9 +197,11 @@ func (s *schedulerRun) placeOnIdleFleet(ctx context.Context) (time.Duration, err
 				return 0, err
 			}
 		}
-		if err := s.placeOne(ctx, "idle-"+strconv.Itoa(i), &s.result.PlaceIdle); err != nil {
+		took, err := s.sample(ctx, func(ctx context.Context) (time.Duration, error) { return s.placeOne(ctx, "idle-"+strconv.Itoa(i)) })
+		if err != nil {
 			return 0, err
 		}
+		s.result.PlaceIdle = append(s.result.PlaceIdle, milliseconds(took))
 	}
 	return time.Since(started), nil
 }
@@ -208,9 +210,11 @@ func (s *schedulerRun) placeOnIdleFleet(ctx context.Context) (time.Duration, err
 func (s *schedulerRun) placeInTurn(ctx context.Context) (time.Duration, error) {
 	started := time.Now()
 	for i := range comparison.Arrivals {
-		if err := s.placeOne(ctx, "new-"+strconv.Itoa(i), &s.result.PlaceInTurn); err != nil {
+		took, err := s.placeOne(ctx, "new-"+strconv.Itoa(i))
+		if err != nil {
 			return 0, err
 		}
+		s.result.PlaceInTurn = append(s.result.PlaceInTurn, milliseconds(took))
 	}
 	return time.Since(started), nil
 }
@@ -259,37 +263,32 @@ func (s *schedulerRun) sendHeartbeats(ctx context.Context) (time.Duration, error
 	return time.Since(started), nil
 }
 
-// createContenders creates XRs that find no room. The template does not count the samples on an
-// idle fleet, so their places must be removed first. That moves no replica.
-func (s *schedulerRun) createContenders(ctx context.Context) (time.Duration, error) {
-	if err := s.patch(ctx, inferenceClusters.resource, clusterName, `{"spec":{"gpus":0}}`); err != nil {
-		return 0, err
+// measureContention offers the waiting XRs a cluster with room for half of them.
+func (s *schedulerRun) measureContention(ctx context.Context) error {
+	if err := s.createWaiting(ctx, contenderPrefix); err != nil {
+		return err
 	}
-	if err := eventually(ctx, "the cluster to report no capacity", func() (bool, error) {
-		cluster, err := s.env.objects(inferenceClusters).Get(ctx, clusterName, metav1.GetOptions{})
-		if err != nil {
-			return false, err
-		}
-		gpus, _, err := unstructured.NestedInt64(cluster.Object, "status", "gpus")
-		return gpus == 0, err
-	}); err != nil {
-		return 0, err
+	places := s.result.Parameters.Places()
+	action := func(ctx context.Context) (time.Duration, error) {
+		s.placements.expectFunc("a Ready replica", isServing)
+		return s.placements.timeUntil(ctx, places, func() error { return s.addCluster(ctx, smallCluster, places) })
 	}
-	return s.createWaiting(ctx, contenderPrefix, comparison.Contenders)
-}
-
-func (s *schedulerRun) placeContenders(ctx context.Context) (time.Duration, error) {
-	s.placements.expectFunc("a Ready replica", func(xr *unstructured.Unstructured) bool {
-		return strings.HasPrefix(xr.GetName(), contenderPrefix) && isServing(xr)
-	})
-	return s.placements.timeUntil(ctx, comparison.Places, func() error { return s.addCluster(ctx, smallCluster, comparison.Places) })
-}
-
-// countOverbooked needs only the final state, because neither function evicts a replica.
-func (s *schedulerRun) countOverbooked(ctx context.Context) error {
-	replicas, err := s.env.objects(modelReplicas).List(ctx, metav1.ListOptions{})
+	if err := s.runPhase(ctx, platformPhase{name: "contention", result: &s.result.Contention, action: action, settle: s.settle, limit: s.limit}); err != nil {
+		return err
+	}
+	placed, err := s.countPlaced(ctx)
 	if err != nil {
 		return err
+	}
+	s.result.Overbooked = max(placed-places, 0)
+	return s.deleteAll(ctx)
+}
+
+// countPlaced needs only the final state, because neither function evicts a replica.
+func (s *schedulerRun) countPlaced(ctx context.Context) (int, error) {
+	replicas, err := s.env.objects(modelReplicas).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return 0, err
 	}
 	placed := 0
 	for _, replica := range replicas.Items {
@@ -297,6 +296,24 @@ func (s *schedulerRun) countOverbooked(ctx context.Context) error {
 			placed++
 		}
 	}
-	s.result.Overbooked = max(placed-comparison.Places, 0)
+	return placed, nil
+}
+
+// deleteAll deletes the XRs, replicas and clusters, so that the next workload does not require them.
+func (s *schedulerRun) deleteAll(ctx context.Context) error {
+	for _, kind := range []*subject{modelDeployments, modelReplicas, inferenceClusters} {
+		if err := s.env.objects(kind).DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{}); err != nil {
+			return err
+		}
+		if err := retrySetup(ctx, func() error {
+			list, err := s.env.objects(kind).List(ctx, metav1.ListOptions{Limit: 1})
+			if err == nil && len(list.Items) > 0 {
+				return fmt.Errorf("%s %s still exists after its deletion", kind.kind, list.Items[0].GetName())
+			}
+			return err
+		}); err != nil {
+			return err
+		}
+	}
 	return nil
 }

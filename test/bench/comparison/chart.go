@@ -12,11 +12,11 @@ import (
 
 // chartRows names the figures of the chart. The table has all others.
 var chartRows = [][]string{
-	{"create_time", "create_requests", "create_operator_cpu"},
+	{"contention_overbooked", "contention_time", "first_cluster_time"},
+	{"create_requests", "create_time", "throttled_time"},
 	{"rest_requests", "rest_memory", "change_time"},
-	{"create_one", "chain_time", "wide_time"},
-	{"first_cluster_time", "first_cluster_operator_cpu", "arrivals_time"},
-	{"contention_time", "contention_overbooked", "fan_out_time"},
+	{"restart_time", "omission_time", "deletion_time"},
+	{"chain_time", "wide_time"},
 	{"install_time", "upgrade_time", "upgrade_gap"},
 }
 

@@ -44,7 +44,7 @@ func TestTableTakesTheMediansOfEachEngine(t *testing.T) {
 		provider("A"), provider("B"), provider("C"), {Engine: "C", Workloads: []string{XRs}},
 	}))
 	for _, want := range []string{
-		"| A | B | C | C / A | C / B |", "| over 120.0 s | 12.0 s | 6.0 s | under 0.05 | 0.50 |",
+		"| A | B | C | C / A | C / B |", "| over 120.0 s (1 of 1 unfinished) | 12.0 s | 6.0 s | under 0.05 | 0.50 |",
 		"| Reads | 3 |", "| Writes | 4 |", "| Dry runs | 8 |",
 	} {
 		if !strings.Contains(table, want) {
@@ -53,6 +53,30 @@ func TestTableTakesTheMediansOfEachEngine(t *testing.T) {
 	}
 	if strings.Contains(table, "at rest") {
 		t.Errorf("the table has a workload that only one engine ran:\n%s", table)
+	}
+}
+
+func TestTableShowsWhatAMedianWouldHide(t *testing.T) {
+	t.Parallel()
+	runs := []*Result{
+		{Overbooked: 3, Deletion: Phase{Seconds: 10, Requests: 20}, Staged: []float64{1, 60, 60}},
+		{Overbooked: 0, Deletion: Phase{Seconds: 20, Requests: 30}, Staged: []float64{60}},
+		{Overbooked: 1, Deletion: Phase{Seconds: 300, Requests: 5, TimedOut: true}, Staged: []float64{2}},
+	}
+	for _, run := range runs {
+		run.Workloads = []string{XRs, Contention}
+		run.Parameters.ShortLimitSeconds = 60
+	}
+	table := string(Table(runs))
+	for _, want := range []string{
+		"sum of all runs | 4 |",
+		"are gone | 20.0 s (1 of 3 unfinished) |",
+		"API requests | over 20 (1 of 3 unfinished) |",
+		"stages | over 60.0 s (2 of 3 unfinished) |",
+	} {
+		if !strings.Contains(table, want) {
+			t.Errorf("the table lacks %q:\n%s", want, table)
+		}
 	}
 }
 

@@ -20,12 +20,14 @@ import (
 
 // These are the names of the workloads.
 const (
-	XRs       = "xrs"
-	TTL       = "ttl"
-	Chain     = "chain"
-	Wide      = "wide"
-	Scheduler = "scheduler"
-	Provider  = "provider"
+	XRs        = "xrs"
+	TTL        = "ttl"
+	Throttled  = "throttled"
+	Chain      = "chain"
+	Wide       = "wide"
+	Contention = "contention"
+	Scheduler  = "scheduler"
+	Provider   = "provider"
 )
 
 // These are the numbers of new XRs and of heartbeats in the scheduler workload.
@@ -34,14 +36,8 @@ const (
 	Heartbeats = 10
 )
 
-// At the end of the scheduler workload, Contenders XRs wait for a cluster with room for Places.
-const (
-	Contenders = 20
-	Places     = 4
-)
-
 // Workloads lists the workloads in the order in which they run.
-var Workloads = []string{XRs, TTL, Chain, Wide, Scheduler, Provider}
+var Workloads = []string{XRs, TTL, Throttled, Chain, Wide, Contention, Scheduler, Provider}
 
 // DryRunSuffix ends the keys of dry runs in Phase.RequestsByType.
 const DryRunSuffix = " (dry run)"
@@ -63,9 +59,14 @@ type Result struct {
 	// Workloads names the workloads that ran. The measurements of the others are empty.
 	Workloads []string `json:"workloads"`
 
-	Create Phase `json:"create,omitzero"`
-	Rest   Phase `json:"rest,omitzero"`
-	Change Phase `json:"change,omitzero"`
+	Create   Phase `json:"create,omitzero"`
+	Rest     Phase `json:"rest,omitzero"`
+	Change   Phase `json:"change,omitzero"`
+	Restart  Phase `json:"restart,omitzero"`
+	Omission Phase `json:"omission,omitzero"`
+	Deletion Phase `json:"deletion,omitzero"`
+	// Throttled is like Create, with the client rate limit of the published provider-nop.
+	Throttled Phase `json:"throttled,omitzero"`
 	// LongTTL is like Rest, with a TTL of hours on every function. For Crossplane, it is a copy of Rest.
 	LongTTL Phase `json:"longTTL,omitzero"`
 	// Staged holds the times that single XRs took for four dependent stages, beside a slow resource.
@@ -102,6 +103,8 @@ type Parameters struct {
 	Provider    string  `json:"provider"`
 	// Unthrottled is true if provider-nop had no client rate limit.
 	Unthrottled bool `json:"unthrottled,omitempty"`
+	// ShortLimitSeconds is the time limit of a sample of one XR. A sample that reaches it did not finish.
+	ShortLimitSeconds float64 `json:"shortLimitSeconds"`
 	// Chain and Width are numbers of composed resources.
 	Chain         int  `json:"chain"`
 	Width         int  `json:"width"`
@@ -109,10 +112,13 @@ type Parameters struct {
 	GeneratedCRDs bool `json:"generatedCRDs"`
 }
 
+// Places returns the capacity of the cluster in the contention workload.
+func (p Parameters) Places() int { return (p.XRs + 1) / 2 }
+
 // of returns the parameters that affect a workload. Provider tells local runs from those on a cluster.
 func (p Parameters) of(workload string) Parameters {
-	if workload == Scheduler {
-		return Parameters{XRs: p.XRs, Provider: p.Provider}
+	if workload == Contention || workload == Scheduler {
+		return Parameters{XRs: p.XRs, Provider: p.Provider, ShortLimitSeconds: p.ShortLimitSeconds}
 	}
 	return p
 }
@@ -155,6 +161,9 @@ type Phase struct {
 // String returns a summary, followed by a line for each type of request.
 func (p *Phase) String() string {
 	lines := []string{fmt.Sprintf("%.1f s, %.1f s of operator CPU, %.0f pipeline runs, %.0f requests", p.Seconds, p.OperatorCPU, p.PipelineRuns, p.Requests)}
+	if p.TimedOut {
+		lines[0] += " (the phase did not finish)"
+	}
 	if p.NeverQuiet {
 		lines[0] += " (the engine did not become quiet)"
 	}

@@ -16,6 +16,9 @@ type figure struct {
 	name, scenario, title, unit string
 	value                       float64
 	timedOut                    bool // whether the value is only a lower bound
+	summed                      bool // whether a column shows the sum of the runs instead of their median
+	// runs and unfinished count the runs behind a column's figure, and those that timed out.
+	runs, unfinished int
 }
 
 // figureList collects figures, each for the scenario that was started last.
@@ -30,7 +33,14 @@ func (l *figureList) start(prefix, scenario string) {
 }
 
 func (l *figureList) add(name, title, unit string, value float64) {
-	l.all = append(l.all, figure{l.prefix + name, l.scenario, title, unit, value, l.timedOut})
+	l.all = append(l.all, figure{name: l.prefix + name, scenario: l.scenario, title: title, unit: unit, value: value, timedOut: l.timedOut})
+}
+
+// addSamples adds the median of the samples. The limit is in the same unit.
+func (l *figureList) addSamples(name, title, unit string, samples []float64, limit float64) {
+	value := median(samples)
+	l.timedOut = limit > 0 && value >= limit
+	l.add(name, title, unit, value)
 }
 
 // figures returns the same list, with different values, for all results with equal parameters.
@@ -42,10 +52,15 @@ func (r *Result) figures(workload string) []figure {
 	case TTL:
 		scenario := fmt.Sprintf("%g seconds at rest, with long TTLs in Crosswatch", r.Parameters.RestSeconds)
 		r.addXRPhase(l, "long_ttl_", scenario, "", &r.LongTTL)
+	case Throttled:
+		scenario := fmt.Sprintf("Create %d XRs, rate-limited provider", r.Parameters.XRs)
+		r.addXRPhase(l, "throttled_", scenario, "Time until all are Ready", &r.Throttled)
 	case Chain:
 		l.addLargeXR("chain_", fmt.Sprintf("A chain of %s resources", count(float64(r.Parameters.Chain))), &r.Chain)
 	case Wide:
 		l.addLargeXR("wide_", fmt.Sprintf("One XR with %s resources", count(float64(r.Parameters.Width))), &r.Wide)
+	case Contention:
+		r.addContention(l)
 	case Scheduler:
 		r.addScheduler(l)
 	case Provider:
@@ -58,6 +73,7 @@ func (r *Result) figures(workload string) []figure {
 
 func (r *Result) addXRPhase(l *figureList, prefix, scenario, timeTitle string, p *Phase) {
 	l.start(prefix, scenario)
+	l.timedOut = p.TimedOut
 	if timeTitle != "" {
 		l.add("time", timeTitle, "s", p.Seconds)
 	}
@@ -78,31 +94,45 @@ func (r *Result) addXRs(l *figureList) {
 	l.add("memory", "Operator memory", "MiB", r.Rest.ResidentMiB)
 	r.addXRPhase(l, "change_", "Change the EnvironmentConfig", "Time until all show it", &r.Change)
 	l.start("", "One XR")
-	l.add("edit_one", "Time to apply an edit", "ms", median(r.EditOne))
-	l.add("create_one", "Time from creation to Ready", "ms", median(r.CreateOne))
-	l.add("staged", "Time for four dependent stages", "s", median(r.Staged))
+	limit := r.Parameters.ShortLimitSeconds
+	l.addSamples("edit_one", "Time to apply an edit", "ms", r.EditOne, 1000*limit)
+	l.addSamples("create_one", "Time from creation to Ready", "ms", r.CreateOne, 1000*limit)
+	l.addSamples("staged", "Time for four dependent stages", "s", r.Staged, limit)
 	l.start("", "All phases above")
 	l.add("peak_memory", "Peak operator memory", "MiB", r.Change.PeakMiB)
+	r.addXRPhase(l, "restart_", "Restart the operator", "Time until all show a missed change", &r.Restart)
+	r.addXRPhase(l, "omission_", "Omit one resource of each XR", "Time until those are gone", &r.Omission)
+	r.addXRPhase(l, "deletion_", fmt.Sprintf("Delete %d XRs", r.Parameters.XRs), "Time until their resources are gone", &r.Deletion)
+}
+
+func (l *figureList) addSchedulerPhase(prefix, scenario, timeTitle string, p *Phase) {
+	l.start(prefix, scenario)
+	l.timedOut = p.TimedOut
+	if timeTitle != "" {
+		l.add("time", timeTitle, "s", p.Seconds)
+	}
+	l.add("pipeline_runs", "Pipeline runs", "", p.PipelineRuns)
+	l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
+	l.add("function_cpu", "Function CPU", "s", p.FunctionCPU)
+}
+
+func (r *Result) addContention(l *figureList) {
+	places := r.Parameters.Places()
+	scenario := fmt.Sprintf("%d XRs wait for %d places", r.Parameters.XRs, places)
+	l.addSchedulerPhase("contention_", scenario, fmt.Sprintf("Time until %d are Ready", places), &r.Contention)
+	l.add("overbooked", "Overbooked places, sum of all runs", "", float64(r.Overbooked))
+	l.all[len(l.all)-1].summed = true
 }
 
 func (r *Result) addScheduler(l *figureList) {
-	phase := func(prefix, scenario, timeTitle string, p *Phase) {
-		l.start(prefix, scenario)
-		l.timedOut = p.TimedOut
-		if timeTitle != "" {
-			l.add("time", timeTitle, "s", p.Seconds)
-		}
-		l.add("pipeline_runs", "Pipeline runs", "", p.PipelineRuns)
-		l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
-		l.add("function_cpu", "Function CPU", "s", p.FunctionCPU)
-	}
+	phase := l.addSchedulerPhase
 	phase("first_cluster_", fmt.Sprintf("Schedule %d XRs on a new cluster", r.Parameters.XRs), "Time until all are Ready", &r.FirstCluster)
 	l.add("peak_memory", "Peak operator memory", "MiB", r.FirstCluster.PeakMiB)
 	l.start("", "Schedule one more XR")
-	idle := median(r.PlaceIdle)
-	l.add("place_idle", "Time until Ready on an idle fleet", "ms", idle)
+	l.addSamples("place_idle", "Time until Ready on an idle fleet", "ms", r.PlaceIdle, 1000*r.Parameters.ShortLimitSeconds)
 	phase("arrivals_", fmt.Sprintf("Schedule %d XRs, one after another", Arrivals), "Time until all are Ready", &r.Arrivals)
 	// The first XR arrives on an idle fleet, so the mean covers the others.
+	idle := median(r.PlaceIdle)
 	var slowdown float64
 	if idle > 0 && len(r.PlaceInTurn) > 0 {
 		slowdown = (1000*r.Arrivals.Seconds - r.PlaceInTurn[0]) / (Arrivals - 1) / idle
@@ -111,8 +141,6 @@ func (r *Result) addScheduler(l *figureList) {
 	l.add("slowdown", "Time for each, relative to an idle fleet", "x", slowdown)
 	phase("fan_out_", "One heartbeat of that cluster", "Time until the last pipeline run", &r.FanOut)
 	phase("heartbeats_", fmt.Sprintf("%d heartbeats of that cluster", Heartbeats), "", &r.Heartbeats)
-	phase("contention_", fmt.Sprintf("%d XRs wait for %d places", Contenders, Places), fmt.Sprintf("Time until %d are Ready", Places), &r.Contention)
-	l.add("overbooked", "Overbooked places", "", float64(r.Overbooked))
 }
 
 func (l *figureList) addLargeXR(prefix, scenario string, p *Phase) {
@@ -162,20 +190,44 @@ func columns(results []*Result) []column {
 			continue
 		}
 		for i := range all {
-			all[i].figures = append(all[i].figures, medianFigures(runs[all[i].engine])...)
+			all[i].figures = append(all[i].figures, combine(runs[all[i].engine])...)
 		}
 	}
 	return all
 }
 
-// medianFigures returns the median of each figure. Like median, it takes the higher of two middle values.
-func medianFigures(runs [][]figure) []figure {
-	medians := make([]figure, len(runs[0]))
-	for i := range medians {
-		slices.SortFunc(runs, func(a, b []figure) int { return cmp.Compare(a[i].value, b[i].value) })
-		medians[i] = runs[len(runs)/2][i]
+// combine returns one figure for each of those that the runs list.
+func combine(runs [][]figure) []figure {
+	combined := make([]figure, len(runs[0]))
+	for i := range combined {
+		var values []figure
+		for _, run := range runs {
+			values = append(values, run[i])
+		}
+		combined[i] = combineFigure(values)
 	}
-	return medians
+	return combined
+}
+
+// combineFigure returns the sum or the median of one figure. Like median, it takes the higher of two middle values.
+func combineFigure(runs []figure) figure {
+	slices.SortFunc(runs, func(a, b figure) int { return cmp.Compare(a.value, b.value) })
+	middle := len(runs) / 2
+	combined := runs[middle]
+	combined.runs = len(runs)
+	var sum float64
+	for i, run := range runs {
+		sum += run.value
+		if run.timedOut {
+			combined.unfinished++
+			// Only a run above the median could have gone on without raising the result.
+			combined.timedOut = combined.timedOut || combined.summed || i < middle
+		}
+	}
+	if combined.summed {
+		combined.value = sum
+	}
+	return combined
 }
 
 func median(samples []float64) float64 {
@@ -195,6 +247,14 @@ func (f figure) text() string {
 		return "over " + text
 	}
 	return text
+}
+
+// cell is like text, and also says how many runs did not finish, which a median could hide.
+func (f figure) cell() string {
+	if f.unfinished == 0 {
+		return f.text()
+	}
+	return fmt.Sprintf("%s (%d of %d unfinished)", f.text(), f.unfinished, f.runs)
 }
 
 // count returns the rounded value with thousands separators.
@@ -230,7 +290,7 @@ func (r *Result) Figures(suffix string) []byte {
 			continue
 		}
 		out = fmt.Appendf(out, "figure platform_%s%s=%.0f count\n", f.name, suffix, f.value)
-		if slices.Contains(r.figures(XRs), f) {
+		if slices.ContainsFunc(r.figures(XRs), func(other figure) bool { return other.name == f.name }) {
 			out = fmt.Appendf(out, "figure platform_%s_per_xr%s=%.2f count\n", f.name, suffix, f.value/float64(r.Parameters.XRs))
 		}
 	}
@@ -270,7 +330,7 @@ func Table(results []*Result) []byte {
 		}
 		out = fmt.Appendf(out, "| %s | %s |", scenario, f.title)
 		for _, c := range all {
-			out = fmt.Appendf(out, " %s |", c.figures[i].text())
+			out = fmt.Appendf(out, " %s |", c.figures[i].cell())
 		}
 		for _, c := range others {
 			out = fmt.Appendf(out, " %s |", f.ratio(c.figures[i]))

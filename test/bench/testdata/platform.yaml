@@ -1,4 +1,5 @@
-# The workload of the platform benchmark. The benchmark replaces PROVIDER with "example" or "nop".
+# The workload of the platform benchmark. The benchmark replaces PROVIDER with "example" or "nop", and
+# MANAGED with the number of managed resources.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -81,7 +82,7 @@ spec:
           {{- end }}
           {{- $xr := .observed.composite.resource }}
           {{- $environment := index .context "apiextensions.crossplane.io/environment" }}
-          {{- range $i := 5 }}
+          {{- range $i := MANAGED }}
           {{- template "PROVIDER" $xr.spec.size }}
           metadata:
             annotations:
