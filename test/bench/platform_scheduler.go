@@ -129,8 +129,13 @@ func (s *schedulerRun) install(ctx context.Context) error {
 	if s.policy != "" {
 		files = append(files, "test/bench/testdata/scheduler-policy.yaml")
 	}
+	replacements := []string{"SETTING: null", s.policy}
+	if s.cluster != "" {
+		// Crossplane ignores this annotation, so it would give Crosswatch an advantage in the comparison.
+		replacements = append(replacements, "crosswatch.io/response-ttl: 24h", "")
+	}
 	for _, file := range files {
-		if err := s.createFile(ctx, file, "SETTING: null", s.policy); err != nil {
+		if err := s.createFile(ctx, file, replacements...); err != nil {
 			return err
 		}
 	}
