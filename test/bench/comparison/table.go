@@ -239,6 +239,9 @@ func median(samples []float64) float64 {
 
 // text returns the rounded value with its unit.
 func (f figure) text() string {
+	if f.timedOut && f.value == 0 {
+		return "n/a"
+	}
 	text := strings.TrimSpace(count(f.value) + " " + f.unit)
 	if f.unit == "s" || f.unit == "x" {
 		text = fmt.Sprintf("%.1f %s", f.value, f.unit)
