@@ -276,7 +276,7 @@ linters:
         queue:
           list-mode: strict
           files: ["**/internal/engine/queue/**", "!$test"]
-          allow: [$gostd, k8s.io/apimachinery/, k8s.io/client-go/util/workqueue$, k8s.io/utils/,
+          allow: [$gostd, k8s.io/apimachinery/, k8s.io/client-go/util/workqueue$, k8s.io/utils/, github.com/crosswatch-io/crosswatch/internal/priority$,
             sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue$, sigs.k8s.io/controller-runtime/pkg/reconcile$]
         # The breaker receives the time as an argument.
         breaker:

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/utils/clock"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -31,6 +30,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // Config holds the dependencies of a Reconciler. All fields are required.
@@ -164,7 +164,7 @@ func (s *scope) requeueStale(ctx context.Context, name string) (reconcile.Result
 			s.handle.Wrote(stored)
 		}
 	}
-	return reconcile.Result{RequeueAfter: apply.StaleCacheTimeout, Priority: ptr.To(queue.Bulk)}, nil
+	return queue.Requeue(apply.StaleCacheTimeout, priority.Bulk), nil
 }
 
 // reconcile returns the result label that applies if there is no error.
@@ -232,7 +232,7 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 	if err == nil {
 		s.handle.Track(s.dependencies, nil)
 		outcome.Ready = s.ready.Status == corev1.ConditionTrue && len(s.writes) == 0
-		return reconcile.Result{RequeueAfter: wait.Jitter(s.config.SyncInterval/2, 1), Priority: ptr.To(queue.Bulk)}, nil
+		return queue.Requeue(wait.Jitter(s.config.SyncInterval/2, 1), priority.Periodic), nil
 	}
 	s.handle.Fail()
 	switch {
@@ -248,7 +248,7 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 	s.handle.MarkTracked()
 	outcome.Result = "failed"
 	if errors.Is(err, s.unreadable) {
-		return reconcile.Result{RequeueAfter: s.config.SyncInterval, Priority: ptr.To(queue.Bulk)}, nil // A retry cannot help.
+		return queue.Requeue(s.config.SyncInterval, priority.Periodic), nil // A retry cannot help.
 	}
 	return reconcile.Result{}, err
 }

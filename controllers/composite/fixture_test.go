@@ -36,9 +36,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
@@ -80,14 +82,16 @@ type fixture struct {
 	settled    int
 	lag        time.Duration
 	// cached, if set, is returned instead of the stored XR.
-	cached         *unstructured.Unstructured
-	trigger        *engine.Cause
-	priority       int
-	circuit        engine.Circuit
-	turns          *turnTaker
-	outcomes       []engine.Outcome
-	state          engine.Attachment // nil until the first reconcile after a restart
-	forgottenCalls []types.UID
+	cached   *unstructured.Unstructured
+	trigger  *engine.Cause
+	priority priority.Level
+	// These hold the delays that the last reconcile passed to SetDeadline and Postpone.
+	deadline, postponed time.Duration
+	circuit             engine.Circuit
+	turns               *turnTaker
+	outcomes            []engine.Outcome
+	state               engine.Attachment // nil until the first reconcile after a restart
+	forgottenCalls      []types.UID
 
 	respond func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse
 	runErr  error
@@ -131,9 +135,16 @@ func (f *fixture) restart() {
 	}, f)
 }
 
+// reconcile returns the deadline as a bulk result, if that is the next reconcile.
 func (f *fixture) reconcile(t *testing.T) (reconcile.Result, error) {
 	t.Helper()
-	return f.reconciler.Reconcile(t.Context(), reconcile.Request{NamespacedName: key})
+	f.deadline = 0
+	f.postponed = 0
+	result, err := f.reconciler.Reconcile(t.Context(), reconcile.Request{NamespacedName: key})
+	if f.deadline > 0 && f.deadline <= result.RequeueAfter {
+		result = queue.Requeue(f.deadline, priority.Bulk)
+	}
+	return result, err
 }
 
 func (f *fixture) mustReconcile(t *testing.T) reconcile.Result {
@@ -242,8 +253,11 @@ func (f *fixture) Wrote(*unstructured.Unstructured) { f.lag = 0 }
 
 func (f *fixture) Circuit() engine.Circuit                       { return f.circuit }
 func (f *fixture) Turns() *turnTaker                             { return f.turns }
-func (f *fixture) IsBulk() bool                                  { return false }
-func (f *fixture) Priority() int                                 { return f.priority }
+func (f *fixture) Priority() priority.Level                      { return f.priority }
+func (f *fixture) CallPriority() priority.Level                  { return f.priority }
+func (f *fixture) FirstStart() time.Time                         { return f.clock.Now() }
+func (f *fixture) SetDeadline(delay time.Duration)               { f.deadline = delay }
+func (f *fixture) Postpone(delay time.Duration)                  { f.postponed = delay }
 func (f *fixture) ThrottleDelay() time.Duration                  { return f.circuit.Wait }
 func (f *fixture) MarkTracked()                                  { f.settled++ }
 func (f *fixture) Epoch() uint64                                 { return 1 }

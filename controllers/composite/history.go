@@ -12,10 +12,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // These messages replace errors that the XR's Synced condition does not report.
@@ -43,11 +43,15 @@ func describeTrigger(cause *engine.Cause, last refreshState, refresh model.Refre
 	return trigger
 }
 
-func describePriority(priority int) queryv1alpha1.Priority {
-	if priority == queue.Urgent {
+func describePriority(level priority.Level) queryv1alpha1.Priority {
+	switch level {
+	case priority.Periodic:
+		return queryv1alpha1.PriorityPeriodic
+	case priority.Bulk:
+		return queryv1alpha1.PriorityBulk
+	default:
 		return queryv1alpha1.PriorityUrgent
 	}
-	return queryv1alpha1.PriorityBulk
 }
 
 // requeueReason infers why the work queue released an XR for which there was no event.

@@ -12,8 +12,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 func TestHistoryTriggers(t *testing.T) {
@@ -57,8 +57,8 @@ func TestHistoryHasThePriority(t *testing.T) {
 	config := f.reconciler.config
 	config.History.Store = store
 	f.reconciler = newReconciler(config, f)
-	for priority, want := range map[int]queryv1alpha1.Priority{queue.Urgent: queryv1alpha1.PriorityUrgent, queue.Bulk: queryv1alpha1.PriorityBulk} {
-		f.priority = priority
+	for level, want := range map[priority.Level]queryv1alpha1.Priority{priority.Urgent: "Urgent", priority.Bulk: "Bulk", priority.Periodic: "Periodic"} {
+		f.priority = level
 		f.mustReconcile(t)
 		if got := store.Reconciles(f.app().GetUID())[0].Priority; got != want {
 			t.Errorf("got priority %q, want %q", got, want)

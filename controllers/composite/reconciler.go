@@ -25,11 +25,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/engine/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -76,8 +78,11 @@ type reconcileHandle interface {
 	Cause() *engine.Cause
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
-	IsBulk() bool
-	Priority() int
+	Priority() priority.Level
+	CallPriority() priority.Level
+	FirstStart() time.Time
+	Postpone(delay time.Duration)
+	SetDeadline(delay time.Duration)
 	Turns() *turnTaker
 	Fail()
 	Forget()
@@ -122,7 +127,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	request.Client.XR.LockStatus = state.locksStatus
 	request.Refresh = r.startRefresh(&state.refresh, request.Client.XR.Before)
 	ctx, recording := r.config.History.Start(ctx, stored, describeTrigger(cause, last, request.Refresh, r.now()))
-	ctx = function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID(), IsBulk: handle.IsBulk})
+	ctx = function.WithOrigin(ctx, function.Origin{
+		Tenant: v1.TenantOf(stored), XR: stored.GetUID(), Priority: handle.CallPriority, Since: handle.FirstStart(),
+	})
 	o := r.config.Composer.Reconcile(ctx, request)
 	if request.Partial {
 		handle.Fail() // only once, because a second call would drop what preceded the first
@@ -191,46 +198,56 @@ func replacePlaceholder(ctx context.Context, x *cluster.XR) error {
 	return nil
 }
 
-// finish passes the outcome to the engine, and schedules the next reconcile.
+// finish records the outcome in the XR's state and in the engine, and schedules the next reconcile.
 func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *composer.Request, o report.Outcome, triggered bool) (reconcile.Result, error) {
-	t := &request.Values
 	now := r.now()
-	turns := handle.Turns()
-	outcome := engine.Outcome{
-		Result: o.Result, Writes: writesOf(request), Related: t.Related(), Aborted: o.IsAborted(), Forbidden: isForbidden(o.Err),
-		Selects: len(turns.Selectors()) > 0,
-	}
+	outcome := engineOutcome(request, o, handle.Turns(), now)
 	if o.Ending == report.Yielded {
-		outcome.Yield = turns.wanted
-		outcome.Exempt = true // The reconcile that has the turn is charged.
 		handle.Finish(outcome)
-		return reconcile.Result{}, nil
+		return reconcile.Result{}, nil // The queue starts the XR again when it has the turn.
 	}
-	deadline := report.Deadline(t, now)
+
 	state.finish(request, o, now)
 	if r.config.Applier.HasRewritten(state.uid) {
 		state.refresh.scheduleReapply(now)
 	}
-	// A grace period must see every moment in which its resource is desired again.
-	outcome.SkipBursts = !deadline.IsZero()
-	// A new revision explains this reconcile's writes, so the circuit breaker does not count them.
-	outcome.Exempt = state.setRevision(t.Selection.Revision)
-	outcome.Ready = o.IsSynced() && len(t.Results.Wrote) == 0 && hasSettled(request.Client.XR.Latest)
-	outcome.WriteUnknown = turns.held != nil && hasUnknownWrite(&t.Results, o)
 	state.locksStatus = state.locksStatus || outcome.WriteUnknown
+	// A new revision explains this reconcile's writes, so the circuit breaker does not count them.
+	outcome.Exempt = state.setRevision(request.Values.Selection.Revision)
 	handle.Finish(outcome)
 
-	cacheStale := turns.cacheStale || t.Observed.CacheStale || t.Results.CacheStale
-	result, isRetry, err := retry(handle, &t.Results, o)
+	result, isRetry, err := retry(handle, &request.Values.Results, o)
 	if !isRetry {
-		result = requeueAsBulk(soonest(
-			until(t.Desired.Pipeline.Expires, now), until(deadline, now), until(o.Wake, now),
-			until(state.refresh.nextResync, now), until(state.refresh.nextReapply, now), state.refresh.untilPoll(request, now),
-			state.untilRecheck(handle, cacheStale, triggered || len(t.Results.Wrote) == 0),
-		))
+		if delay := state.untilDeadline(handle, &request.Values, o, triggered, now); delay > 0 {
+			handle.SetDeadline(delay)
+		}
+		result = queue.Requeue(state.refresh.untilPeriodic(request, now), priority.Periodic)
 	}
 	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
 	return result, err
+}
+
+// engineOutcome describes a reconcile to the engine.
+func engineOutcome(request *composer.Request, o report.Outcome, turns *turnTaker, now time.Time) engine.Outcome {
+	v := &request.Values
+	outcome := engine.Outcome{
+		Result:    o.Result,
+		Writes:    writesOf(request),
+		Related:   v.Related(),
+		Aborted:   o.IsAborted(),
+		Forbidden: isForbidden(o.Err),
+		Selects:   len(turns.Selectors()) > 0,
+	}
+	if o.Ending == report.Yielded {
+		outcome.Yield = turns.wanted
+		outcome.Exempt = true // The reconcile that has the turn is charged.
+		return outcome
+	}
+	isAboutToDelete := !report.Deadline(v, now).IsZero()
+	outcome.SkipBursts = isAboutToDelete
+	outcome.Ready = o.IsSynced() && len(v.Results.Wrote) == 0 && hasSettled(request.Client.XR.Latest)
+	outcome.WriteUnknown = turns.held != nil && hasUnknownWrite(&v.Results, o)
+	return outcome
 }
 
 // hasSettled reports whether the XR is ready. Just after an edit, its resources are still ready in

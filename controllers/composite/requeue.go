@@ -21,7 +21,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // conflictRetryDelay gives the informer time to catch up after a conflict.
@@ -51,22 +53,22 @@ func (r *Reconciler) requeueStale(ctx context.Context, handle reconcileHandle, k
 	return fallbackRequeue(), nil
 }
 
-func requeueAsBulk(delay time.Duration) reconcile.Result {
-	return reconcile.Result{RequeueAfter: delay, Priority: new(queue.Bulk)}
-}
-
 // fallbackRequeue requeues an XR in case an expected event does not arrive.
-func fallbackRequeue() reconcile.Result { return requeueAsBulk(apply.StaleCacheTimeout) }
+func fallbackRequeue() reconcile.Result { return queue.Requeue(apply.StaleCacheTimeout, priority.Bulk) }
 
 // retry returns the result of a reconcile that must be repeated. Errors are retried with backoff, except watch
 // errors: a watch enqueues its XRs when it recovers.
 func retry(handle reconcileHandle, results *model.Results, o report.Outcome) (_ reconcile.Result, isRetry bool, _ error) {
 	needsBackoff := o.Err != nil && !report.IsOnlyWatchErrors(o.Err)
 	switch {
+	case o.Ending == report.Deferred && function.IsPostponed(o.Err):
+		// A retry would turn a backlog of periodic work into bulk work.
+		handle.Postpone(wait.Jitter(busyRetryDelay, 1))
+		return reconcile.Result{}, true, nil
 	case o.Ending == report.Deferred && needsBackoff:
-		return requeueAsBulk(wait.Jitter(busyRetryDelay, 1)), true, nil
+		return queue.Requeue(wait.Jitter(busyRetryDelay, 1), priority.Bulk), true, nil
 	case o.Ending == report.Deferred:
-		return requeueAsBulk(report.StatusGracePeriod), true, nil
+		return queue.Requeue(report.StatusGracePeriod, priority.Bulk), true, nil
 	case needsBackoff && o.Ending != report.Unreadable:
 		return reconcile.Result{}, true, o.Err
 	case o.Ending == report.Outdated:
@@ -74,6 +76,14 @@ func retry(handle reconcileHandle, results *model.Results, o report.Outcome) (_ 
 	}
 	// NotFound may be spurious. If it is not, a delete event arrives before this requeue.
 	return fallbackRequeue(), o.Ending == report.NotFound || results.DeleteNotFound, nil
+}
+
+// untilDeadline returns the time until a deletion or the status changes without an event, or until a
+// write must be checked. It returns zero if there is no such time.
+func (s *xrState) untilDeadline(handle reconcileHandle, v *model.Values, o report.Outcome, triggered bool, now time.Time) time.Duration {
+	cacheStale := handle.Turns().cacheStale || v.Observed.CacheStale || v.Results.CacheStale
+	recheck := s.untilRecheck(handle, cacheStale, triggered || len(v.Results.Wrote) == 0)
+	return soonest(until(report.Deadline(v, now), now), until(o.Wake, now), recheck)
 }
 
 // maxRechecks caps the exponent of the recheck backoff, which by then is several hours.

@@ -11,8 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"pgregory.net/rapid"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 func TestSoonest(t *testing.T) {
@@ -74,11 +75,11 @@ func TestResyncsAreSpreadEvenly(t *testing.T) {
 func TestReconcileRequeue(t *testing.T) {
 	f := newFixture(t)
 	resync := untilResync(f.clock.Now(), f.app().GetUID(), time.Hour)
-	if result := f.mustReconcile(t); result.RequeueAfter != resync || result.Priority == nil || *result.Priority != queue.Bulk {
+	if result := f.mustReconcile(t); result.RequeueAfter != resync || result.Priority == nil || *result.Priority != int(priority.Periodic) {
 		t.Errorf("want a resync in %s at low priority: %+v", resync, result)
 	}
 	f.annotate("crossplane.io/poll-interval", "1s")
-	if result := f.mustReconcile(t); result.RequeueAfter != time.Second || result.Priority == nil || *result.Priority != queue.Bulk {
+	if result := f.mustReconcile(t); result.RequeueAfter != time.Second || result.Priority == nil || *result.Priority != int(priority.Periodic) {
 		t.Errorf("want a low-priority requeue after the 1s poll interval: %+v", result)
 	}
 	f.annotate("crossplane.io/poll-interval", "1ns")
@@ -89,7 +90,7 @@ func TestReconcileRequeue(t *testing.T) {
 	f.ttl = time.Nanosecond
 	if result := f.mustReconcile(t); result.RequeueAfter != time.Second {
 		t.Errorf("want the response TTL raised to 1s: %+v", result)
-	} else if result.Priority == nil || *result.Priority != queue.Bulk {
+	} else if result.Priority == nil || *result.Priority != int(priority.Periodic) {
 		t.Errorf("want low priority for an expired response: %+v", result)
 	}
 }
@@ -106,6 +107,21 @@ func TestReconcileRecoversFromStaleCache(t *testing.T) {
 		t.Fatalf("the XR was not read from the API server: %v", result)
 	}
 	f.mustReconcile(t)
+	if got := f.condition(t, "Synced"); got.Status != "True" {
+		t.Errorf("the XR is not synced: %v", got)
+	}
+}
+
+func TestPostponedRenewalIsNeitherRetriedNorReported(t *testing.T) {
+	f := newFixture(t)
+	f.mustReconcile(t)
+	f.runErr = &function.CallError{Function: "f", Throttled: true, Periodic: true}
+	for range 3 {
+		if result := f.mustReconcile(t); !result.IsZero() || f.postponed < busyRetryDelay {
+			t.Errorf("got the result %+v, and a postponement of %s", result, f.postponed)
+		}
+		f.clock.SetTime(f.clock.Now().Add(time.Hour))
+	}
 	if got := f.condition(t, "Synced"); got.Status != "True" {
 		t.Errorf("the XR is not synced: %v", got)
 	}

@@ -153,6 +153,11 @@ func (r *Reconciler) startRefresh(s *refreshState, x xr.XR) model.Refresh {
 	return model.Refresh{BypassCache: s.requested || pollDue, AlwaysApply: s.requested}
 }
 
+// untilPeriodic returns the time until the XR's next periodic reconcile.
+func (s *refreshState) untilPeriodic(request *composer.Request, now time.Time) time.Duration {
+	return soonest(until(s.expires, now), until(s.nextResync, now), until(s.nextReapply, now), s.untilPoll(request, now))
+}
+
 // untilPoll returns the time until the XR's next poll, or zero if it has no poll interval.
 // Reconciles that were served from the cache do not postpone the poll.
 func (s *refreshState) untilPoll(request *composer.Request, now time.Time) time.Duration {

@@ -69,7 +69,6 @@ func (c *Controller) forget(policy string) {
 		f.(*fleet).previews.reset()
 	}
 	c.config.Metrics.forget(policy)
-	c.config.Engine.ResumeParking(policy)
 }
 
 // findDefinition returns the XRD of the Composition's kind or, if the Composition is nil, the one that the
@@ -136,12 +135,8 @@ func (c *Controller) advance(ctx context.Context, in rollout.Input, xrd *v1.Comp
 	}
 	f.previews.request(ctx, in, plan)
 	if plan.WakeAt.IsZero() {
-		c.config.Engine.ResumeParking(policy.Name)
 		return reconcile.Result{}, nil
 	}
-	// Each trial and soak has a timer. They pass on the health of XRs, of their nested XRs and of their
-	// consumers, which must not be late.
-	c.config.Engine.SuspendParking(policy.Name)
 	return reconcile.Result{RequeueAfter: max(time.Millisecond, plan.WakeAt.Sub(c.config.Clock.Now()))}, nil
 }
 

@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -28,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // Event reasons.
@@ -138,7 +138,7 @@ func (s *scope) finish(ctx context.Context, err error) (reconcile.Result, error)
 		outcome.Result = "waiting"
 		err = s.report(ctx, patch.MarkStale(err))
 	}
-	result := reconcile.Result{RequeueAfter: wait.Jitter(s.SyncInterval, 0.1), Priority: ptr.To(queue.Bulk)}
+	result := queue.Requeue(wait.Jitter(s.SyncInterval, 0.1), priority.Periodic)
 	switch {
 	case patch.IsStale(err):
 		result = reconcile.Result{RequeueAfter: patch.RetryDelay}

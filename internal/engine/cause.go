@@ -51,8 +51,6 @@ type Cause struct {
 	// otherwise queue.Required.
 	forOwner queue.Change
 	ofPeer   bool
-	// partial is true if forOwner is a guess, because the object's fields could not be compared.
-	partial bool
 }
 
 func (c *Controller) causeOf(kind schema.GroupVersionKind, old, current *unstructured.Unstructured) *Cause {

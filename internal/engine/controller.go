@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
 	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // ControllerOptions configure an XR controller.
@@ -165,7 +166,7 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		states:             map[types.NamespacedName]*objectState{},
 	}
 	c.queue = queue.New(queue.Config{
-		Name: id.String(), Workers: max(1, o.MaxConcurrentReconciles), Describe: c.describe, MayPark: e.mayPark,
+		Name: id.String(), Workers: max(1, o.MaxConcurrentReconciles), Describe: c.describe,
 		Backoff: o.RateLimiter, HasPredecessor: o.HasPredecessor,
 	})
 	return c
@@ -179,7 +180,7 @@ func (c *Controller) build(o ControllerOptions) (func(context.Context) error, er
 	inner, err := controller.NewUnmanaged(c.id.String(), controller.Options{
 		// The name is reused when an XRD is recreated.
 		SkipNameValidation:      ptr.To(true),
-		MaxConcurrentReconciles: max(1, o.MaxConcurrentReconciles),
+		MaxConcurrentReconciles: c.queue.MaxRunning(),
 		Reconciler:              c.wrap(o.Reconciler(c)),
 		NewQueue:                ownQueue,
 		ReconciliationTimeout:   o.ReconciliationTimeout,
@@ -193,7 +194,7 @@ func (c *Controller) build(o ControllerOptions) (func(context.Context) error, er
 }
 
 // wrap adds the controller's bookkeeping to a reconciler. A retry after an error is bulk work. Any
-// other requeue without a priority keeps that of the reconcile.
+// other requeue without a priority keeps that of the reconcile, but is at least bulk.
 func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		if !c.inFlight.TryAcquire(1) {
@@ -214,7 +215,7 @@ func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 			err = context.Cause(ctx)
 		}
 		if err != nil {
-			result.Priority = ptr.To(queue.Bulk)
+			result.Priority = new(int(priority.Bulk))
 		}
 		return result, err
 	})

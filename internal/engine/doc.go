@@ -67,7 +67,7 @@
 //	Engine.mu, Controller.mu, causes.mu
 //	Queue.mu, the lock of the XR informer's cache
 //
-// The queue calls Controller.describe and Engine.mayPark under Queue.mu, so they take no lock of
+// The queue calls Controller.describe under Queue.mu, so that takes no lock of
 // the engine. forbiddenSet.mu and Writes.mu are leaf locks. None of these locks is held while
 // waiting for a request, a sync or a channel.
 package engine

@@ -65,8 +65,6 @@ type Engine struct {
 	log           logr.Logger
 	metrics       *Metrics
 	writes        queue.Writes
-	// parkingSuspensions has the names that were passed to SuspendParking.
-	parkingSuspensions sync.Map
 
 	// ctx is the parent of every controller's context. It is canceled before Run returns.
 	ctx    context.Context

@@ -97,8 +97,7 @@ func (c *Controller) eventsOf(cause *Cause, xrs []types.NamespacedName) []addres
 		state, known := c.states[event.xr]
 		c.countEventLocked(state, cause, now)
 		if known {
-			mayBeSetback := cause.partial && cause.isOwnedBy(event.xr)
-			event.MayPark = state.mayPark && !mayBeSetback
+			event.MayPark = state.mayPark
 			event.IntervalLeft = state.minIntervalDelay(cause, now)
 			event.BreakerDelay = state.breakerDelay(cause, now)
 			if !state.skipsBursts {
@@ -127,7 +126,6 @@ func (c *Controller) causeOnDependency(kind schema.GroupVersionKind, event *stor
 		cause.forOwner = queue.Setback
 	case c.bursts.Classify == nil, old != nil && event.Current.Partial():
 		cause.forOwner = queue.Composed // The omitted fields may have changed in any way.
-		cause.partial = true
 	default:
 		cause.forOwner = c.bursts.Classify(old, current)
 	}
@@ -153,30 +151,6 @@ func (c *Controller) syncedEntry(key types.NamespacedName) *store.Entry {
 	}
 	return informer.Entry(key.Namespace, key.Name)
 }
-
-// SuspendParking keeps the routine events of all controllers from waiting for turns, until
-// ResumeParking is called with the same name. It is for a caller that acts on the status of XRs.
-func (e *Engine) SuspendParking(name string) {
-	if _, suspended := e.parkingSuspensions.LoadOrStore(name, nil); suspended {
-		return
-	}
-	for _, c := range e.allControllers() {
-		c.queue.Unpark()
-	}
-}
-
-// ResumeParking ends the suspension with the name, if there is one.
-func (e *Engine) ResumeParking(name string) { e.parkingSuspensions.Delete(name) }
-
-func (e *Engine) mayPark() bool {
-	for range e.parkingSuspensions.Range {
-		return false
-	}
-	return true
-}
-
-// IsBulk reports whether the reconcile's function calls can wait for others.
-func (r *Reconcile) IsBulk() bool { return r.controller.queue.IsBulk(r.key) }
 
 // Turn returns the turn to allocate that the reconcile has, or nil. See Outcome.Yield.
 func (r *Reconcile) Turn() *queue.Turn { return r.controller.queue.Turn(r.key) }

@@ -3,5 +3,29 @@
 
 package engine
 
-// Priority returns that of the reconcile: queue.Urgent or queue.Bulk.
-func (r *Reconcile) Priority() int { return r.controller.queue.Priority(r.key) }
+import (
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
+)
+
+// Priority returns that with which the reconcile started.
+func (r *Reconcile) Priority() priority.Level { return r.controller.queue.Priority(r.key) }
+
+// CallPriority returns the current priority of the reconcile's function calls, which rises while other
+// work waits for the reconcile. Any goroutine may call it.
+func (r *Reconcile) CallPriority() priority.Level { return r.controller.queue.CallPriority(r.key) }
+
+// FirstStart returns when the reconcile started or, after Postpone, when its first attempt did.
+func (r *Reconcile) FirstStart() time.Time { return r.controller.queue.FirstStart(r.key) }
+
+// Postpone repeats the reconcile with the same priority, at the next event or after the delay.
+func (r *Reconcile) Postpone(delay time.Duration) { r.controller.queue.Postpone(r.key, delay) }
+
+// SetDeadline requests a bulk reconcile after the delay, in addition to the reconcile's result. An
+// earlier reconcile replaces it.
+func (r *Reconcile) SetDeadline(delay time.Duration) {
+	r.controller.queue.AddAfter(reconcile.Request{NamespacedName: r.key}, delay)
+}

@@ -64,7 +64,10 @@ type Outcome struct {
 	// Related lists the references that were passed to Depend only to watch them. The object does not
 	// count as composing them.
 	Related []dependency.Reference
-	// SkipBursts keeps the next event from waiting for further changes (see BurstOptions) or for a turn.
+	// SkipBursts makes the object's next event start a reconcile at once. Normally an event can wait, so
+	// that several share one reconcile (see BurstOptions), or while other XRs allocate. That reconcile
+	// sees only the last state. Set SkipBursts if the states in between matter: during a deletion's
+	// grace period, a resource that is desired again for only a moment must restart the period.
 	SkipBursts bool
 	// Ready is true if the object is ready and its resources needed no write. A user's change is then
 	// complete, and no longer makes the events of those resources urgent.

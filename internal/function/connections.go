@@ -63,7 +63,8 @@ type ConnectionsConfig struct {
 	HangingCalls int
 
 	// SlowCalls is the number of concurrent calls to a function that takes longer than ten seconds at
-	// which new calls are rejected. It must leave workers for other functions. Zero means no limit.
+	// which new calls are rejected. It must leave workers for other functions. Periodic calls are counted
+	// separately. Zero means no limit.
 	SlowCalls int
 
 	// Dial, if set, replaces DNS and TCP. It receives the host:port of a function's endpoint.
@@ -173,7 +174,7 @@ func (c *Connections) errorFor(ctx context.Context, function string, at target, 
 		return fmt.Errorf("function %q at %s: %w", function, at.endpoint, ctx.Err())
 	default:
 		cause := c.explainFailure(ctx, function, at, callErr)
-		return &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled}
+		return &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled, Periodic: callErr.periodic}
 	}
 }
 

@@ -4,6 +4,7 @@
 package function
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -28,6 +29,15 @@ type CallError struct {
 	// Throttled is true if the call was not sent because too many are pending. The function may be
 	// healthy, so the caller should retry before it reports the error.
 	Throttled bool
+	// Periodic is true if a throttled call had that priority.
+	Periodic bool
+}
+
+// IsPostponed reports whether err is that of a periodic call for which a function had no capacity.
+// Nothing has failed and no change is waiting, so the caller should repeat it without reporting it.
+func IsPostponed(err error) bool {
+	call, ok := errors.AsType[*CallError](err)
+	return ok && call.Throttled && call.Periodic
 }
 
 // Error returns the function, endpoint and cause.
@@ -44,8 +54,8 @@ type callError struct {
 	responded bool
 	// timedOut is true if the deadline passed without any response.
 	timedOut bool
-	// throttled corresponds to CallError.Throttled.
-	throttled bool
+	// These correspond to the fields of CallError.
+	throttled, periodic bool
 }
 
 // clientError describes an error of the gRPC client by its code, because gRPC's text varies.

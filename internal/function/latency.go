@@ -43,7 +43,7 @@ func (l *latency) expected() time.Duration {
 // overdueAfter returns the age at which a call may hang.
 func (l *latency) overdueAfter() time.Duration { return max(minOverdueAfter, 2*l.expected()) }
 
-// bulkLimit returns the number of bulk calls that may be in flight.
+// bulkLimit returns the number of bulk and periodic calls that may be in flight.
 func (l *latency) bulkLimit() int {
 	if l.isMeasuring() {
 		return minBulkLimit

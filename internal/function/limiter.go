@@ -12,6 +12,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 const (
@@ -25,8 +27,8 @@ const (
 )
 
 // A limiter decides when the calls to one function start. It keeps a hung or slow function from
-// occupying all workers, and bulk work from delaying a user's change. Every call joins one waiting
-// list, and decide gives the rules by which it leaves.
+// occupying all workers, and the calls of one priority from delaying those of a higher one. Every call
+// joins one waiting list, and decide gives the rules by which it leaves.
 //
 // A fixed semaphore would throttle a function that only waits on a network, and XRs whose calls hang
 // could fill it. A limiter for each tenant would not protect the workers from a function that hangs
@@ -45,19 +47,24 @@ type limiter struct {
 	latency      latency
 	responses    int
 	lastResponse time.Time
-	lastUrgent   time.Time // when the last call that was not bulk ended
+	lastUrgent   time.Time // when the last urgent call ended
 	failing      bool      // the last call got no response
+	// sincePeriodic counts the calls that have started since the last periodic one.
+	sincePeriodic int
 	// failures holds the error of each XR whose last call got no response.
 	failures map[types.UID]*callError
 }
 
 // A permit represents one call, from its arrival until it ends.
 type permit struct {
-	origin  Origin
+	origin Origin
+	// arrived is when the call began to wait. It is reset when a periodic call is raised.
 	arrived time.Time
-	bulk    bool
-	verdict verdict
-	decided chan struct{} // closed when the verdict is final
+	// deadline is that of the reconcile, or zero.
+	deadline time.Time
+	priority priority.Level
+	verdict  verdict
+	decided  chan struct{} // closed when the verdict is final
 
 	// These fields are set when the call starts.
 	started     time.Time
@@ -70,6 +77,7 @@ type verdict int
 const (
 	keepWaiting verdict = iota
 	reject
+	postpone // a periodic call, before its reconcile times out
 	admit
 	admitReserved // beyond the limits, as the only call of its tenant
 	admitProbe    // to find out whether a hung function has recovered
@@ -87,6 +95,7 @@ func newLimiter(limit int, timeout time.Duration) *limiter {
 // acquire blocks until a call is admitted or rejected. The caller must release the permit.
 func (l *limiter) acquire(ctx context.Context) (*permit, *callError) {
 	p := &permit{origin: originFrom(ctx), arrived: time.Now(), decided: make(chan struct{})}
+	p.deadline, _ = ctx.Deadline()
 	l.mu.Lock()
 	l.waiting = append(l.waiting, p)
 	l.dispatchLocked()
@@ -100,7 +109,7 @@ func (l *limiter) acquire(ctx context.Context) (*permit, *callError) {
 		l.mu.Unlock()
 	}
 	if p.started.IsZero() {
-		return nil, l.rejection(p.origin)
+		return nil, l.rejection(p)
 	}
 	return p, nil
 }
@@ -110,7 +119,7 @@ func (l *limiter) release(p *permit, result *callError) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.inFlight = without(l.inFlight, p)
-	if !p.bulk {
+	if p.priority == priority.Urgent {
 		l.lastUrgent = time.Now()
 	}
 	took := time.Since(p.started)
@@ -138,31 +147,69 @@ func without(permits []*permit, p *permit) []*permit {
 	return slices.DeleteFunc(permits, func(other *permit) bool { return other == p })
 }
 
-// dispatchLocked decides on each waiting call, with bulk calls last.
-func (l *limiter) dispatchLocked() {
-	var urgent, bulk []*permit
+// orderLocked updates the priorities of the waiting calls, and returns them in the order of service.
+func (l *limiter) orderLocked() []*permit {
+	var urgent, bulk, periodic []*permit
 	for _, p := range l.waiting {
-		// A bulk call is promoted before its wait could make the reconcile time out.
-		p.bulk = p.origin.isBulk() && time.Since(p.arrived) < l.timeout/2
-		if p.bulk {
-			bulk = append(bulk, p)
-		} else {
+		l.updatePriority(p)
+		switch p.priority {
+		case priority.Urgent:
 			urgent = append(urgent, p)
+		case priority.Bulk:
+			bulk = append(bulk, p)
+		case priority.Periodic:
+			periodic = append(periodic, p)
 		}
 	}
+	slices.SortStableFunc(periodic, func(a, b *permit) int { return a.origin.Since.Compare(b.origin.Since) })
+	return slices.Concat(urgent, bulk, periodic)
+}
+
+// updatePriority promotes a bulk call before its wait could make the reconcile time out. The time
+// for which a call was periodic does not count, so that a backlog never becomes urgent.
+func (l *limiter) updatePriority(p *permit) {
+	level := p.origin.priority()
+	if p.priority == priority.Periodic && level > priority.Periodic {
+		p.arrived = time.Now()
+	}
+	if level == priority.Bulk && time.Since(p.arrived) >= l.timeout/2 {
+		level = priority.Urgent
+	}
+	p.priority = level
+}
+
+// isOutOfTime reports whether a periodic call must stop waiting. Its reconcile needs time for the call,
+// and for the rest of its work.
+func (l *limiter) isOutOfTime(p *permit) bool {
+	return p.priority == priority.Periodic && !p.deadline.IsZero() && time.Until(p.deadline) < 2*l.timeout
+}
+
+func (l *limiter) startLocked(p *permit, current load) {
+	p.started = time.Now()
+	p.responses = l.responses
+	p.concurrency = current.timely + 1
+	l.inFlight = append(l.inFlight, p)
+	l.sincePeriodic++
+	if p.priority == priority.Periodic {
+		l.sincePeriodic = 0
+	}
+}
+
+// dispatchLocked decides on each waiting call.
+func (l *limiter) dispatchLocked() {
 	current := l.loadLocked()
-	ahead := 0
-	for _, p := range slices.Concat(urgent, bulk) {
+	var ahead []*permit
+	for _, p := range l.orderLocked() {
 		p.verdict = l.decide(p, current, ahead)
+		if p.verdict == keepWaiting && l.isOutOfTime(p) {
+			p.verdict = postpone
+		}
 		if p.verdict == keepWaiting {
-			ahead++
+			ahead = append(ahead, p)
 			continue
 		}
-		if p.verdict != reject {
-			p.started = time.Now()
-			p.responses = l.responses
-			p.concurrency = current.timely + 1
-			l.inFlight = append(l.inFlight, p)
+		if p.verdict != reject && p.verdict != postpone {
+			l.startLocked(p, current)
 			current = l.loadLocked()
 		}
 		l.waiting = without(l.waiting, p)
@@ -181,15 +228,15 @@ func (l *limiter) dispatchLocked() {
 	}
 }
 
-// decide returns the verdict on a call, given the number that wait ahead of it. The caller holds mu.
-func (l *limiter) decide(p *permit, current load, ahead int) verdict {
+// decide returns the verdict on a call, given those that wait ahead of it. The caller holds mu.
+func (l *limiter) decide(p *permit, current load, ahead []*permit) verdict {
 	waited := time.Since(p.arrived)
 	silence := min(waited, time.Since(l.lastResponse))
 	isNewTenant := !current.tenants.Has(p.origin.Tenant)
 
 	hung := current.overdue >= l.limit
 	// The peak is not decayed here, because an idle period does not make a function faster.
-	saturated := l.slowLimit > 0 && l.latency.peak > maxWait && len(l.inFlight) >= l.slowLimit
+	saturated := l.slowLimit > 0 && l.latency.peak > maxWait && current.sharingWorkersWith(p) >= l.slowLimit
 	// A burst could occupy all workers before any call is overdue, so it waits for a response.
 	slowButHealthy := l.latency.expected() >= minOverdueAfter && !l.failing
 	bursting := current.sinceResponse >= l.limit && !slowButHealthy
@@ -200,7 +247,10 @@ func (l *limiter) decide(p *permit, current load, ahead int) verdict {
 	responsive := !hung && !slow && !silent
 
 	switch {
-	case p.bulk && responsive && l.isBusy(current, isNewTenant):
+	case p.priority == priority.Periodic && !hung && !slow && l.delaysPeriodic(current, isNewTenant, ahead):
+		// This includes a silent function, because a pause would otherwise release the whole backlog.
+		return keepWaiting
+	case p.priority == priority.Bulk && responsive && l.isBusy(current, isNewTenant):
 		return keepWaiting
 	case !hung && !saturated && !bursting:
 		return admit
@@ -214,40 +264,60 @@ func (l *limiter) decide(p *permit, current load, ahead int) verdict {
 		return reject
 	case !hung || current.served.Has(p.origin.Tenant): // A response is expected.
 		return keepWaiting
-	case ahead < max(1, l.limit/2) && waited < minOverdueAfter: // A few calls wait for the probe.
+	case len(ahead) < max(1, l.limit/2) && waited < minOverdueAfter: // A few calls wait for the probe.
 		return keepWaiting
 	default:
 		return reject
 	}
 }
 
-// isBusy reports whether another bulk call would only queue in the function, where the operator could
+// delaysPeriodic reports whether a periodic call must wait: it gets only idle capacity, and its share
+// of all calls. The caller holds mu.
+func (l *limiter) delaysPeriodic(current load, isNewTenant bool, ahead []*permit) bool {
+	if l.sincePeriodic >= priority.PeriodicShare-1 {
+		return false
+	}
+	changeWaits := len(ahead) > 0 && ahead[0].priority > priority.Periodic
+	return changeWaits || l.isBusy(current, isNewTenant)
+}
+
+// isBusy reports whether another call would only queue in the function, where the operator could
 // not move a user's call ahead of it. The caller holds mu.
 func (l *limiter) isBusy(current load, isNewTenant bool) bool {
 	limit := l.latency.bulkLimit()
 	// A user's call is usually followed by another, so no queue may build up between them. The limit
 	// stays above zero, so bulk work finishes during nonstop edits.
-	urgentInFlight := current.timely > current.bulk
+	urgentInFlight := current.timely > current.nonUrgent
 	if urgentInFlight || time.Since(l.lastUrgent) < l.latency.unloaded {
 		limit /= maxSlowdown
 	}
 	if isNewTenant {
 		// Each tenant counts once, so that none can take all capacity.
-		return min(current.bulk, current.served.Len()) >= max(limit, minBulkLimit)
+		return min(current.nonUrgent, current.served.Len()) >= max(limit, minBulkLimit)
 	}
-	return current.bulk >= limit
+	return current.nonUrgent >= limit
 }
 
 // A load counts the calls in flight.
 type load struct {
 	timely, overdue  int
-	bulk             int // among the timely calls
+	nonUrgent        int // among the timely calls
+	periodic         int
 	reserved, probes int
 	lasting          int // older than minOverdueAfter
 	sinceResponse    int // started after the last response
 
 	tenants sets.Set[string] // with any call
 	served  sets.Set[string] // with a timely call that is not a probe
+}
+
+// sharingWorkersWith counts the calls that compete with p for workers. Periodic reconciles take no
+// worker from the others.
+func (current load) sharingWorkersWith(p *permit) int {
+	if p.priority == priority.Periodic {
+		return current.periodic
+	}
+	return current.timely + current.overdue - current.periodic
 }
 
 func (l *limiter) loadLocked() load {
@@ -263,7 +333,8 @@ func (l *limiter) loadLocked() load {
 		timely := age < overdueAfter
 		count(&current.timely, timely)
 		count(&current.overdue, !timely)
-		count(&current.bulk, timely && p.bulk)
+		count(&current.nonUrgent, timely && p.priority < priority.Urgent)
+		count(&current.periodic, p.priority == priority.Periodic)
 		count(&current.reserved, p.verdict == admitReserved)
 		count(&current.probes, p.verdict == admitProbe)
 		count(&current.lasting, age >= minOverdueAfter)
@@ -284,15 +355,16 @@ func (l *limiter) forget(xr types.UID) {
 
 // rejection returns the error for a call that was not sent. If the XR's own last call failed, it
 // repeats that error, so that the XR's status does not alternate between the two.
-func (l *limiter) rejection(origin Origin) *callError {
+func (l *limiter) rejection(p *permit) *callError {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if last, ok := l.failures[origin.XR]; ok {
+	if last, ok := l.failures[p.origin.XR]; ok {
 		return &callError{code: last.code, cause: last.cause}
 	}
 	return &callError{
 		code:      codes.Unavailable,
 		cause:     "the call was not sent, because too many calls for other XRs are waiting for a response",
-		throttled: !l.failing, // until a call fails, the function may only be slow
+		throttled: !l.failing || p.verdict == postpone, // until a call fails, the function may only be slow
+		periodic:  p.priority == priority.Periodic,
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 const (
@@ -18,7 +20,19 @@ const (
 )
 
 func bulkOrigin(tenant string) Origin {
-	return Origin{Tenant: tenant, IsBulk: func() bool { return true }}
+	return Origin{Tenant: tenant, Priority: func() priority.Level { return priority.Bulk }}
+}
+
+func raisedAfter(delay time.Duration, origin Origin, level priority.Level) Origin {
+	raisedAt := time.Now().Add(delay)
+	before := origin.priority()
+	origin.Priority = func() priority.Level {
+		if time.Now().Before(raisedAt) {
+			return before
+		}
+		return level
+	}
+	return origin
 }
 
 // A loadedFunction serves a fixed number of calls at once, in their order, in a synctest bubble.
@@ -200,8 +214,7 @@ func TestCallsThatOvertakeAFanOut(t *testing.T) {
 		if waited := f.call(bulkOrigin("quiet"), cost); waited > 8 {
 			t.Errorf("another tenant's bulk call waited for %d calls", waited)
 		}
-		editedAt := time.Now().Add(cost / 2)
-		edited := Origin{Tenant: "busy", IsBulk: func() bool { return time.Now().Before(editedAt) }}
+		edited := raisedAfter(cost/2, bulkOrigin("busy"), priority.Urgent)
 		if waited := f.call(edited, cost); waited > 8 {
 			t.Errorf("the bulk call of an XR that was then edited waited for %d calls", waited)
 		}

@@ -238,7 +238,7 @@ func TestLimiterResponseClearsLastError(t *testing.T) {
 		p.calls.Wait()
 		p.callN(t, 1, time.Millisecond, &callError{code: codes.Unknown, cause: "no", responded: true})
 		p.calls.Wait()
-		if callErr := p.rejection(Origin{}); !callErr.throttled {
+		if callErr := p.rejection(&permit{}); !callErr.throttled {
 			t.Errorf("got stale error %q", callErr.cause)
 		}
 	})
@@ -387,7 +387,7 @@ func TestLimiterLimitsFunctionThatHangsForAllTenants(t *testing.T) {
 		}
 		p.calls.Wait()
 		p.expect(t, "with the reserve and one probe", 2*testLimit+1, 100-2*testLimit-1)
-		if got := p.rejection(Origin{Tenant: "other"}); got.code != codes.Unavailable || !strings.Contains(got.cause, "not sent") {
+		if got := p.rejection(&permit{origin: Origin{Tenant: "other"}}); got.code != codes.Unavailable || !strings.Contains(got.cause, "not sent") {
 			t.Errorf("an XR that made no call got %s: %s", got.code, got.cause)
 		}
 	})

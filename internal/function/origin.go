@@ -5,8 +5,11 @@ package function
 
 import (
 	"context"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // An Origin identifies the XR for which a function is called.
@@ -14,12 +17,20 @@ type Origin struct {
 	// Tenant is the namespace whose share of the function's calls the XR uses. It may be empty.
 	Tenant string
 	XR     types.UID
-	// IsBulk, if set, reports whether the calls can wait for others. It is called repeatedly while a
-	// call waits, from any goroutine, and must not block.
-	IsBulk func() bool
+	// Priority returns the current priority of the calls, which are urgent if it is nil. It is called
+	// repeatedly while a call waits, from any goroutine, and must not block.
+	Priority func() priority.Level
+	// Since is when the reconcile first started. Periodic calls start in this order, so that a pipeline
+	// waits for a backlog once, and not at each step or in each attempt.
+	Since time.Time
 }
 
-func (o Origin) isBulk() bool { return o.IsBulk != nil && o.IsBulk() }
+func (o Origin) priority() priority.Level {
+	if o.Priority == nil {
+		return priority.Urgent
+	}
+	return o.Priority()
+}
 
 type originKey struct{}
 

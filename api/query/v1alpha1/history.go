@@ -65,8 +65,10 @@ type Priority string
 const (
 	// PriorityUrgent is for a user's change, and for events that concern few XRs.
 	PriorityUrgent Priority = "Urgent"
-	// PriorityBulk is for all other work, such as a fan-out, a timer or a retry.
+	// PriorityBulk is for other events, such as a fan-out, and for retries and deadlines.
 	PriorityBulk Priority = "Bulk"
+	// PriorityPeriodic is for an expired response, a poll interval, a repeated apply or the resync.
+	PriorityPeriodic Priority = "Periodic"
 )
 
 // A TriggerReason says why a reconcile started.

@@ -290,7 +290,7 @@ func (o *Options) addLimitFlags(fs *flag.FlagSet) {
 	fs.DurationVar(&o.FunctionCallTimeout, "function-call-timeout", o.FunctionCallTimeout,
 		"Time limit for one function call. A whole pipeline may take five times as long, and at least five minutes.")
 	fs.IntVar(&o.MaxConcurrentReconciles, "max-concurrent-reconciles", o.MaxConcurrentReconciles,
-		"Maximum number of concurrent reconciles per XR kind.")
+		"Maximum number of concurrent reconciles per XR kind. Running periodic reconciles do not count when a change needs a worker.")
 	fs.IntVar(&o.MaxConcurrentApplies, "max-concurrent-applies", o.MaxConcurrentApplies,
 		"Maximum number of composed resources of one XR that are applied concurrently.")
 }

@@ -113,7 +113,8 @@ func (o Outcome) NeedsRetry() bool { return o.Err != nil || o.Ending == Outdated
 const StatusGracePeriod = time.Minute
 
 // Abort returns an outcome if the reconcile must end without a status update: it has yielded, it is outdated, or its
-// failure is transient and recent. An XR that waits for a busy function gets the BusyTimeout.
+// failure is transient and recent. An XR that waits for a busy function gets the BusyTimeout, and its periodic
+// work can wait without limit.
 func (r *Reporter) Abort(x *cluster.XR, in Input, m *Memory) (_ Outcome, aborted bool) {
 	if errors.Is(in.Failure, model.ErrYielded) {
 		return Outcome{Ending: Yielded, Result: ResultYielded}, true
@@ -121,6 +122,9 @@ func (r *Reporter) Abort(x *cluster.XR, in Input, m *Memory) (_ Outcome, aborted
 	// After a complete plan, a conflict was on a composed resource and is an ordinary error.
 	if !in.Results.Complete && isOutdated(in.Failure) {
 		return Outcome{Ending: Outdated, Result: ResultOutdated}, true
+	}
+	if function.IsPostponed(in.Failure) {
+		return Outcome{Ending: Deferred, Result: ResultWaiting, Err: in.Failure}, true
 	}
 	call, isCall := errors.AsType[*function.CallError](in.Failure)
 	waitsAfterRestart := m.results == nil && isOnlyWaiting(x.Before, in.Failure)

@@ -38,7 +38,6 @@ func fanOut(keys []types.NamespacedName) {
 	q := New(Config{
 		Workers:  32,
 		Describe: func(key types.NamespacedName) Object { return Object{Tenant: key.Namespace} },
-		MayPark:  func() bool { return true },
 	})
 	defer q.ShutDown()
 	q.Notify(keyOf("holder"), urgent)

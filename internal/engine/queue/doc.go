@@ -10,9 +10,10 @@
 //	             ▲         │  ▲          │
 //	             └─ park ◄─┘  └─ Yield ◄─┘
 //
-// A line serves urgent XRs first, and tenants round-robin (line.go). Most XRs wait in the main
-// line. Those that are large, or need the turn to allocate, wait in the line of a gate, which limits
-// how many of them run at once (gate.go). A waiting XR occupies no worker.
+// A line serves urgent XRs, then bulk ones, then periodic ones, and tenants round-robin (line.go).
+// Most XRs wait in the main line. Those that are large, or need the turn to allocate, wait in the
+// line of a gate, which limits how many of them run at once (gate.go). A waiting XR occupies no
+// worker, and a periodic reconcile keeps no other from starting (pool.go).
 //
 // An XR with only routine events is parked instead of started while a turn that it could take is in
 // use. It is due again when that turn is free, or after maxRoutineWait (park.go).

@@ -8,6 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 const (
@@ -99,11 +101,12 @@ func (q *Queue) Turn(key types.NamespacedName) (turn *Turn) {
 }
 
 // Yield repeats the XR's running reconcile as soon as the XR has the turn, and not before. The XR
-// keeps its due time, its priority and its backoff.
+// keeps its due time, its priority and its backoff. An allocation is a change, so it is at least bulk.
 func (q *Queue) Yield(key types.NamespacedName, turn Turn) {
 	q.withRunning(key, func(it *item) {
 		again := it.running.request
 		again.turn = &turn
+		again.priority = max(again.priority, priority.Bulk)
 		q.repeatLocked(it, again)
 	})
 }

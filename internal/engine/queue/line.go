@@ -4,8 +4,11 @@
 package queue
 
 import (
+	"cmp"
 	"container/list"
 	"time"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 const (
@@ -14,86 +17,65 @@ const (
 	// maxOvertaken is how much earlier an XR can have become due than one that overtakes it. Otherwise
 	// XRs that never become Ready could starve the others.
 	maxOvertaken = 5 * time.Second
-	// workersPerIdleWorker limits a tenant's workers to a multiple of the idle ones. Reconciles
-	// cannot be preempted, so some workers must stay idle for tenants that have no requests yet.
-	workersPerIdleWorker = 3
-	// workersPerReservedWorker sets the number of workers that only urgent XRs may use.
-	workersPerReservedWorker = 16
 )
-
-// TenantShare returns how many of a controller's workers a single tenant can occupy, rounded down.
-func TenantShare(workers int) int { return workers * workersPerIdleWorker / (workersPerIdleWorker + 1) }
-
-// A pool counts the workers that run reconciles.
-type pool struct {
-	size, busy, urgent int
-	byTenant           map[string]int
-}
-
-// admits reports whether a reconcile of the tenant may take a worker.
-func (p *pool) admits(tenant string, priority int) bool {
-	idle := p.size - p.busy
-	if priority == Bulk {
-		idle -= max(0, p.size/workersPerReservedWorker-p.urgent)
-	}
-	withinShare := tenant == "" || p.byTenant[tenant] < workersPerIdleWorker*idle
-	return idle > 0 && withinShare
-}
-
-func (p *pool) count(tenant string, priority, delta int) {
-	p.busy += delta
-	if priority != Bulk {
-		p.urgent += delta
-	}
-	p.byTenant[tenant] += delta
-	if p.byTenant[tenant] == 0 {
-		delete(p.byTenant, tenant)
-	}
-}
 
 // A line orders XRs that are due. The zero value is empty.
 type line struct {
-	urgent, bulk roundRobin
-	// streak counts the XRs that have overtaken the next XR of bulk work.
-	streak int
+	urgent, bulk, periodic roundRobin
+	// These count the XRs that have overtaken the next bulk XR, and the next periodic one.
+	aheadOfBulk, aheadOfPeriodic int
 }
 
-func (l *line) level(priority int) *roundRobin {
-	if priority == Bulk {
+func (l *line) listFor(level priority.Level) *roundRobin {
+	switch level {
+	case priority.Periodic:
+		return &l.periodic
+	case priority.Bulk:
 		return &l.bulk
+	default:
+		return &l.urgent
 	}
-	return &l.urgent
 }
 
 func (l *line) push(it *item) {
 	it.line = l
-	l.level(it.next.priority).push(it)
+	l.listFor(it.next.priority).push(it)
 }
 
 func (l *line) remove(it *item) {
 	it.line = nil
-	l.level(it.next.priority).remove(it)
+	l.listFor(it.next.priority).remove(it)
 }
 
-func (l *line) isEmpty() bool { return l.urgent.order.Len()+l.bulk.order.Len() == 0 }
+func (l *line) hasChanges() bool { return !l.urgent.isEmpty() || !l.bulk.isEmpty() }
+
+func (l *line) isEmpty() bool { return !l.hasChanges() && l.periodic.isEmpty() }
 
 // pop removes and returns the next item that may take a worker, or nil.
 func (l *line) pop(workers *pool) *item {
-	next := l.urgent.first(workers)
-	if next == nil || l.streak >= maxUrgentStreak {
-		if bulk := l.bulk.first(workers); bulk != nil {
-			next = bulk
-		}
+	it := l.urgent.first(workers)
+	if it == nil || l.aheadOfBulk >= maxUrgentStreak {
+		it = cmp.Or(l.bulk.first(workers), it)
 	}
-	if next == nil {
+	if it == nil || l.aheadOfPeriodic >= priority.PeriodicShare-1 {
+		it = cmp.Or(l.periodic.first(workers), it)
+	}
+	if it == nil {
 		return nil
 	}
-	l.remove(next)
-	l.streak++
-	if next.next.priority == Bulk || l.bulk.order.Len() == 0 {
-		l.streak = 0
+	l.remove(it)
+	if it.next.priority == priority.Periodic {
+		l.aheadOfPeriodic = 0
+		return it
 	}
-	return next
+	if !l.periodic.isEmpty() {
+		l.aheadOfPeriodic++
+	}
+	l.aheadOfBulk++
+	if it.next.priority == priority.Bulk || l.bulk.isEmpty() {
+		l.aheadOfBulk = 0
+	}
+	return it
 }
 
 // roundRobin holds a queue for each tenant that has items.
@@ -131,6 +113,8 @@ func (t *tenantQueue) head() *item {
 	}
 	return first
 }
+
+func (r *roundRobin) isEmpty() bool { return r.order.Len() == 0 }
 
 func (r *roundRobin) push(it *item) {
 	if r.byTenant == nil {

@@ -13,6 +13,8 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 const (
@@ -22,12 +24,16 @@ const (
 	lineBound = maxOvertaken + 3*time.Second
 	// turnBound is how long it may wait for a turn.
 	turnBound = time.Minute
+	// renewalBound is how long periodic work may wait. The idle XRs need more workers than there are.
+	renewalBound = 2 * time.Minute
 	// maxModelBackoff is the longest delay of a retry.
 	maxModelBackoff = time.Second
 )
 
 // A modelXR is what the model expects of one XR.
 type modelXR struct {
+	// idle is true if the XR has few events and slow renewals, and takes no turn.
+	idle bool
 	// startBy is zero if the XR has no request.
 	startBy time.Time
 	// routineAt is when it received the first routine event of that request, or zero.
@@ -38,6 +44,10 @@ type modelXR struct {
 	held, awaited *Turn
 	// deleted is true if the XR was deleted since its last start.
 	deleted bool
+	// raisedAt is when its request stops being periodic, at the latest. It is zero if no request raises it.
+	raisedAt time.Time
+	// renews is true if it has a periodic request.
+	renews bool
 }
 
 // A model drives a Queue with random requests, and checks each start.
@@ -47,8 +57,12 @@ type model struct {
 	random *rand.Rand
 	names  []string
 	xrs    map[string]*modelXR
+	// active is the number of names that precede those of the idle XRs.
+	active int
 	// longWaits counts the starts that follow a whole maxRoutineWait.
 	longWaits int
+	// lateRenewals counts the periodic starts that have waited for longer than lineBound.
+	lateRenewals int
 }
 
 func TestQueueMatchesItsModel(t *testing.T) {
@@ -61,6 +75,11 @@ func TestQueueMatchesItsModel(t *testing.T) {
 				for _, name := range m.names {
 					m.xrs[name] = &modelXR{}
 				}
+				m.active = len(m.names)
+				for _, name := range numbered("a/idle", 60) {
+					m.names = append(m.names, name)
+					m.xrs[name] = &modelXR{idle: true}
+				}
 				m.run()
 			})
 		})
@@ -70,6 +89,7 @@ func TestQueueMatchesItsModel(t *testing.T) {
 func (m *model) run() {
 	for range 4 * time.Minute / modelTick {
 		m.sendEvent()
+		m.expireResponse()
 		m.tick()
 	}
 	for range 3 * turnBound / modelTick {
@@ -78,6 +98,9 @@ func (m *model) run() {
 	if waiting := m.Unfinished(); len(waiting) > 0 {
 		m.t.Errorf("the queue is not idle: %v", waiting)
 	}
+	if m.lateRenewals == 0 {
+		m.t.Error("the renewals had no backlog that could have delayed a change")
+	}
 	if m.longWaits == 0 {
 		m.t.Error("no routine event has waited until its limit")
 	}
@@ -85,7 +108,10 @@ func (m *model) run() {
 
 // sendEvent gives every third XR mostly routine events. The others keep the turns in use.
 func (m *model) sendEvent() {
-	index := m.random.IntN(len(m.names))
+	index := m.random.IntN(m.active)
+	if m.random.IntN(50) == 0 {
+		index = m.random.IntN(len(m.names))
+	}
 	name := m.names[index]
 	x := m.xrs[name]
 	e := routine
@@ -109,13 +135,33 @@ func (m *model) sendEvent() {
 		x.routineAt = time.Now()
 	}
 	m.request(x, d.LatestDue)
+	x.raisedAt = time.Now()
 	m.Notify(keyOf(name), e)
 	m.observeStarts()
 }
 
-// request does not hasten an XR that waits for a turn.
+// expireResponse spares the XRs with routine events, because a timer would end their wait.
+func (m *model) expireResponse() {
+	index := m.random.IntN(len(m.names))
+	name := m.names[index]
+	x := m.xrs[name]
+	if !x.idle && index%3 == 0 {
+		return
+	}
+	x.renews = true
+	x.expectBy(time.Now().Add(renewalBound))
+	m.renew(0, name)
+	m.observeStarts()
+}
+
+// request records a reason to run that is not periodic.
 func (m *model) request(x *modelXR, due time.Time) {
-	limit := due.Add(lineBound)
+	x.raisedAt = earliest(x.raisedAt, due)
+	x.expectBy(due.Add(lineBound))
+}
+
+// expectBy does not hasten an XR that waits for a turn.
+func (x *modelXR) expectBy(limit time.Time) {
 	if x.awaited == nil && (x.startBy.IsZero() || limit.Before(x.startBy)) {
 		x.startBy = limit
 	}
@@ -160,8 +206,29 @@ func (m *model) observeStarts() {
 		if held != nil {
 			duration *= 3 // XRs must wait for the turn most of the time.
 		}
-		*x = modelXR{held: held, endAt: time.Now().Add(duration)}
+		if m.checkPeriodic(name, x) && x.idle {
+			duration *= 8
+		}
+		*x = modelXR{idle: x.idle, held: held, endAt: time.Now().Add(duration)}
 	}
+}
+
+// checkPeriodic checks the priority of a start, and reports whether it is periodic.
+func (m *model) checkPeriodic(name string, x *modelXR) bool {
+	if m.Priority(keyOf(name)) != priority.Periodic {
+		if x.raisedAt.IsZero() {
+			m.t.Fatalf("the renewal of %s is not periodic", name)
+		}
+		return false
+	}
+	isRaised := !x.raisedAt.IsZero() && x.raisedAt.Before(time.Now())
+	if isRaised || !x.renews {
+		m.t.Fatalf("%s is periodic, but has another reason to run", name)
+	}
+	if time.Since(m.Due(keyOf(name))) > lineBound {
+		m.lateRenewals++
+	}
+	return true
 }
 
 func sameTurn(a, b *Turn) bool { return a == b || a != nil && b != nil && *a == *b }
@@ -169,7 +236,7 @@ func sameTurn(a, b *Turn) bool { return a == b || a != nil && b != nil && *a == 
 func (m *model) finish(name string, x *modelXR) {
 	key := keyOf(name)
 	switch choice := m.random.IntN(10); {
-	case choice < 6 && x.held == nil:
+	case choice < 6 && x.held == nil && !x.idle:
 		turn := Turn{}
 		if m.random.IntN(4) == 0 {
 			turn.Namespace = key.Namespace

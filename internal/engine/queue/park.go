@@ -11,7 +11,7 @@ func (q *Queue) turnInUseLocked(it *item) *gate {
 		return nil
 	}
 	for _, turn := range []Turn{{}, {Namespace: it.key.Namespace}} {
-		if g := q.gates[turn]; g != nil && !g.isUnused() && q.mayPark() {
+		if g := q.gates[turn]; g != nil && !g.isUnused() {
 			return g
 		}
 	}
@@ -20,7 +20,7 @@ func (q *Queue) turnInUseLocked(it *item) *gate {
 
 // parkLocked moves the due time of an item that has left its line to its latest one.
 func (q *Queue) parkLocked(it *item, at *gate) {
-	q.metrics.depth.Dec(it.next.priority)
+	q.metrics.depth.Dec(int(it.next.priority))
 	later := *it.next
 	later.due = later.latestDue
 	it.next = &later
@@ -37,14 +37,5 @@ func (q *Queue) unparkLocked(at *gate) {
 		q.withdrawLocked(it)
 		it.next = &again
 		q.placeLocked(it)
-	}
-}
-
-// Unpark makes all parked XRs due now. Call it after Config.MayPark has become false.
-func (q *Queue) Unpark() {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	for _, g := range q.gates {
-		q.unparkLocked(g)
 	}
 }

@@ -12,17 +12,17 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
-// Config configures a Queue. Workers, Describe and MayPark are required.
+// Config configures a Queue. Workers and Describe are required.
 type Config struct {
 	// Name labels the workqueue_* metrics.
 	Name    string
 	Workers int
 	// Describe looks an XR up in a cache. The Queue calls it under its lock, so it must not block.
 	Describe func(types.NamespacedName) Object
-	// MayPark reports whether routine events may wait for turns. It must not block either.
-	MayPark func() bool
 	// Backoff determines the delay after a failed reconcile.
 	Backoff workqueue.TypedRateLimiter[reconcile.Request]
 	// HasPredecessor delays the first turns until the writes of an earlier controller have ended.
@@ -40,7 +40,6 @@ type Object struct {
 // A Queue is the work queue of one controller. It is safe for concurrent use.
 type Queue struct {
 	backoff   workqueue.TypedRateLimiter[reconcile.Request]
-	mayPark   func() bool
 	firstTurn time.Time
 
 	mu sync.Mutex // guards the fields below, and all items and gates
@@ -67,7 +66,8 @@ type item struct {
 	// deleted is true if the XR's deletion is among the events of next.
 	deleted bool
 
-	// Unless it is running, an item waits either for its timer or in a line.
+	// Unless it is running, an item waits for its timer or in a line. In a line, the timer is that of
+	// the deadline.
 	timer   *time.Timer
 	line    *line
 	element *list.Element
@@ -81,12 +81,16 @@ type item struct {
 type request struct {
 	// These fields are those of a Decision. The item can be parked only before latestDue.
 	due, latestDue time.Time
-	priority       int
+	priority       priority.Level
 	first          bool
 	// turn is the turn without which the reconcile does not start, or nil.
 	turn *Turn
 	// imminent is true if at most a burst delays the reconcile.
 	imminent bool
+	// deadline is when a periodic request becomes bulk work, or zero.
+	deadline time.Time
+	// firstStart is zero until a reconcile has started for the request.
+	firstStart time.Time
 }
 
 // A run is a reconcile in progress.
@@ -104,11 +108,10 @@ type run struct {
 func New(c Config) *Queue {
 	q := &Queue{
 		describe: c.Describe,
-		mayPark:  c.MayPark,
 		backoff:  cmp.Or(c.Backoff, workqueue.DefaultTypedItemBasedRateLimiter[reconcile.Request]()),
 		items:    map[types.NamespacedName]*item{},
 		gates:    map[any]*gate{},
-		workers:  pool{size: c.Workers, byTenant: map[string]int{}},
+		workers:  pool{size: c.Workers},
 		metrics:  newMetrics(c.Name),
 	}
 	q.startable = sync.NewCond(&q.mu)
@@ -149,16 +152,23 @@ func (q *Queue) itemLocked(key types.NamespacedName) *item {
 // addLocked merges a request into the item's next one.
 func (q *Queue) addLocked(it *item, r request) {
 	if earlier := it.next; earlier != nil {
+		due := earlier.due
+		if earlier.priority == priority.Periodic && r.priority > priority.Periodic && it.line != nil {
+			due = time.Now() // A change does not inherit the age of a late renewal.
+		}
 		r.priority = max(r.priority, earlier.priority)
 		r.turn = cmp.Or(r.turn, earlier.turn)
 		r.imminent = r.imminent || earlier.imminent
 		r.first = r.first || earlier.first
-		r.due = earliest(r.due, earlier.due)
+		r.due = earliest(r.due, due)
+		r.deadline = earliest(r.deadline, earlier.deadline)
+		r.firstStart = earliest(r.firstStart, earlier.firstStart)
 		r.latestDue = earliest(r.latestDue, earlier.latestDue)
 		if it.parkedAt != nil { // Its routine event was due already. It may be parked again.
 			r.due = earliest(r.due, time.Now())
 		}
-		if r.priority == earlier.priority && r.first == earlier.first && r.due.Equal(earlier.due) {
+		sameDeadline := r.priority != priority.Periodic || r.deadline.Equal(earlier.deadline)
+		if r.priority == earlier.priority && r.first == earlier.first && r.due.Equal(earlier.due) && sameDeadline {
 			*earlier = r // The item keeps its place.
 			return
 		}
@@ -170,8 +180,9 @@ func (q *Queue) addLocked(it *item, r request) {
 	}
 }
 
+// earliest ignores a zero time.
 func earliest(a, b time.Time) time.Time {
-	if b.Before(a) {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
 	}
 	return a
@@ -180,17 +191,19 @@ func earliest(a, b time.Time) time.Time {
 // placeLocked makes an item wait for its due time, and then in its line.
 func (q *Queue) placeLocked(it *item) {
 	next := it.next
-	if wait := time.Until(next.due); wait > 0 {
-		it.timer = time.AfterFunc(wait, func() {
-			q.mu.Lock()
-			defer q.mu.Unlock()
-			if it.next == next { // Stopping a timer can come too late.
-				q.placeLocked(it)
-			}
-		})
+	if time.Now().Before(next.due) {
+		q.placeAtLocked(it, next.due)
 		return
 	}
 	it.stopWaiting()
+	if next.priority == priority.Periodic && !next.deadline.IsZero() {
+		if next.isPastDeadline() {
+			next.priority = priority.Bulk
+			next.due = next.deadline
+		} else {
+			q.placeAtLocked(it, next.deadline)
+		}
+	}
 	it.tenant = q.describe(it.key).Tenant
 	if next.turn != nil {
 		q.turnGateLocked(*next.turn).push(it)
@@ -198,20 +211,33 @@ func (q *Queue) placeLocked(it *item) {
 		q.main.push(it)
 	}
 	q.metrics.adds.Inc()
-	q.metrics.depth.Inc(next.priority)
+	q.metrics.depth.Inc(int(next.priority))
 	q.startable.Signal()
 }
 
-// withdrawLocked undoes placeLocked. The caller must then replace it.next.
+// placeAtLocked places the item again at a later time, unless its request has changed by then.
+func (q *Queue) placeAtLocked(it *item, at time.Time) {
+	next := it.next
+	it.timer = time.AfterFunc(time.Until(at), func() {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		if it.next == next { // Stopping a timer can come too late.
+			q.withdrawLocked(it)
+			q.placeLocked(it)
+		}
+	})
+}
+
+// withdrawLocked undoes placeLocked. The caller must then replace it.next, or place the item again.
 func (q *Queue) withdrawLocked(it *item) {
 	it.stopWaiting()
 	if it.line != nil {
 		it.line.remove(it)
-		q.metrics.depth.Dec(it.next.priority)
+		q.metrics.depth.Dec(int(it.next.priority))
 	}
 }
 
-// stopWaiting ends the item's wait for its due time.
+// stopWaiting ends the item's wait for its due time or its deadline.
 func (it *item) stopWaiting() {
 	if it.timer != nil {
 		it.timer.Stop()
@@ -247,7 +273,9 @@ func (q *Queue) popLocked() (*item, *gate) {
 }
 
 // GetWithPriority blocks until an XR may start. The caller must pass it to Done.
-func (q *Queue) GetWithPriority() (_ reconcile.Request, priority int, shutDown bool) {
+//
+// controller-runtime uses retryPriority for a requeue whose result names no priority.
+func (q *Queue) GetWithPriority() (_ reconcile.Request, retryPriority int, shutDown bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for !q.shutDown {
@@ -257,6 +285,8 @@ func (q *Queue) GetWithPriority() (_ reconcile.Request, priority int, shutDown b
 			continue
 		}
 		it.running = &run{request: *it.next, started: time.Now(), followUntil: it.followUntil, gate: g}
+		it.running.firstStart = earliest(it.running.firstStart, it.running.started)
+		it.stopWaiting()
 		it.next = nil
 		it.deleted = false
 		if g != nil {
@@ -265,7 +295,7 @@ func (q *Queue) GetWithPriority() (_ reconcile.Request, priority int, shutDown b
 		q.workers.count(it.tenant, it.running.priority, 1)
 		q.recordStartLocked(it.running)
 		q.startable.Signal()
-		return reconcile.Request{NamespacedName: it.key}, it.running.priority, false
+		return reconcile.Request{NamespacedName: it.key}, int(max(it.running.priority, priority.Bulk)), false
 	}
 	return reconcile.Request{}, 0, true
 }
@@ -334,16 +364,6 @@ func (q *Queue) Waits() map[types.NamespacedName]time.Duration {
 	return waits
 }
 
-// IsBulk reports whether the XR's running reconcile can wait for others: it is bulk work, it has no
-// turn, and no urgent event waits for it to end.
-func (q *Queue) IsBulk(key types.NamespacedName) (bulk bool) {
-	q.withRunning(key, func(it *item) {
-		delaysUrgent := it.next != nil && it.next.priority != Bulk && it.next.imminent
-		bulk = it.running.priority == Bulk && it.running.turn == nil && !delaysUrgent
-	})
-	return bulk
-}
-
 // MarkReady stops following the changes that users made before the XR's running reconcile started.
 func (q *Queue) MarkReady(key types.NamespacedName) {
 	q.withRunning(key, func(it *item) {
@@ -354,7 +374,8 @@ func (q *Queue) MarkReady(key types.NamespacedName) {
 }
 
 // Postpone repeats the XR's running reconcile at its next event, or else after the delay. The XR
-// keeps its priority, and needs the same turn again. A routine event cannot delay it further.
+// keeps its priority and its deadline, and needs the same turn again. A routine event cannot delay it
+// further.
 func (q *Queue) Postpone(key types.NamespacedName, delay time.Duration) {
 	q.withRunning(key, func(it *item) {
 		again := it.running.request

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -17,6 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 var (
@@ -32,8 +33,6 @@ type fixture struct {
 
 	t       *testing.T
 	started chan string
-	// noParking is the opposite of Config.MayPark.
-	noParking atomic.Bool
 }
 
 func withQueue(t *testing.T, c Config, test func(*fixture)) {
@@ -43,7 +42,6 @@ func withQueue(t *testing.T, c Config, test func(*fixture)) {
 			return Object{Tenant: key.Namespace, Large: strings.HasPrefix(key.Name, "large")}
 		}
 		f := &fixture{t: t, started: make(chan string, 1000)}
-		c.MayPark = func() bool { return !f.noParking.Load() }
 		f.Queue = New(c)
 		defer f.ShutDown()
 		go func() {
@@ -75,6 +73,8 @@ func (f *fixture) notify(e Event, xrs ...string) {
 		synctest.Wait()
 	}
 }
+
+func (f *fixture) isBulk(key types.NamespacedName) bool { return f.CallPriority(key) == priority.Bulk }
 
 // take returns the XRs that have started since the last call.
 func (f *fixture) take() (xrs []string) {
@@ -185,7 +185,7 @@ func TestXRHasTheEarliestTimeAndTheHighestPriority(t *testing.T) {
 			f.t.Errorf("timers count as unfinished: %v", unfinished)
 		}
 		f.expectAfter(time.Second, "xr")
-		if f.IsBulk(keyOf("xr")) || !f.Due(keyOf("xr")).Equal(time.Now()) {
+		if f.isBulk(keyOf("xr")) || !f.Due(keyOf("xr")).Equal(time.Now()) {
 			f.t.Error("the XR is not urgent, or was due earlier")
 		}
 		f.Done(requestOf("xr"))
@@ -215,8 +215,8 @@ func TestOnlyAnotherClientsEditPromotesRunningBulkWork(t *testing.T) {
 		f.notify(bulk, "xr")
 		for _, writer := range []*Writer{f.Writer(keyOf("xr")), nil} {
 			f.notify(Event{Change: XREdited, Writer: writer}, "xr")
-			if got := f.IsBulk(keyOf("xr")); got != (writer != nil) {
-				f.t.Errorf("IsBulk is %t after a write of %v", got, writer)
+			if got := f.isBulk(keyOf("xr")); got != (writer != nil) {
+				f.t.Errorf("isBulk is %t after a write of %v", got, writer)
 			}
 		}
 	})
@@ -230,8 +230,8 @@ func TestUsersChangeIsFollowedUntilTheXRIsReady(t *testing.T) {
 			f.notify(Event{Change: Composed}, "xr")
 			f.Done(requestOf("xr"))
 			f.take()
-			if got := f.IsBulk(key); got != wantBulk {
-				f.t.Errorf("IsBulk is %t", got)
+			if got := f.isBulk(key); got != wantBulk {
+				f.t.Errorf("isBulk is %t", got)
 			}
 		}
 		f.notify(bulk, "xr")
@@ -261,7 +261,7 @@ func TestXRsGetTheTurnInTheFairOrder(t *testing.T) {
 		f.notify(bulk, "a/0")
 		f.notify(urgent, "promoted")
 		f.expect()
-		if f.IsBulk(keyOf("holder")) {
+		if f.isBulk(keyOf("holder")) {
 			f.t.Error("the holder's calls wait for bulk work")
 		}
 
@@ -399,10 +399,6 @@ func TestAnyOtherRequestEndsTheWaitOfARoutineEvent(t *testing.T) {
 	for name, request := range map[string]func(*fixture){
 		"Event": func(f *fixture) { f.notify(bulk, "xr") },
 		"Timer": func(f *fixture) { f.Add(requestOf("xr")) },
-		"Unpark": func(f *fixture) {
-			f.noParking.Store(true)
-			f.Unpark()
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withQueue(t, Config{Workers: 32}, func(f *fixture) {
@@ -451,7 +447,8 @@ func TestDepthHasAPriority(t *testing.T) {
 	withQueue(t, Config{Name: t.Name(), Workers: 1}, func(f *fixture) {
 		f.notify(bulk, "running", "a", "b", "promoted")
 		f.notify(urgent, "promoted")
-		if got, want := depths(), (map[string]float64{"0": 1, "-100": 2}); !maps.Equal(got, want) {
+		f.renew(0, "renewing", "expired")
+		if got, want := depths(), (map[string]float64{"0": 1, "-100": 2, "-200": 1}); !maps.Equal(got, want) {
 			f.t.Errorf("got the depths %v, want %v", got, want)
 		}
 	})

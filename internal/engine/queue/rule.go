@@ -3,14 +3,10 @@
 
 package queue
 
-import "time"
+import (
+	"time"
 
-// The two priorities are values of controller-runtime's reconcile.Result.Priority.
-const (
-	// Urgent is for a user's change, and for events that concern few XRs.
-	Urgent = 0
-	// Bulk is for all other work. It has one level, so that no part of it can starve another.
-	Bulk = -100
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 const (
@@ -79,7 +75,7 @@ type Decision struct {
 	// Due is the earliest time at which the XR runs. While a turn that it could take is held or
 	// awaited, it waits until LatestDue, which is later only for a routine event.
 	Due, LatestDue time.Time
-	Priority       int
+	Priority       priority.Level
 	// First puts the XR ahead of the other XRs of its tenant and priority.
 	First bool
 	// FollowUntil is when the events of the XR's resources stop being urgent, unless the XR is ready
@@ -90,43 +86,47 @@ type Decision struct {
 // Schedule decides on an event that arrives now. followUntil is that of the XR's last Decision, or
 // zero if the XR has been ready since. The due time and the priority are independent.
 //
-// Timers and retries are no events. A reconcile requests them in its result: as Bulk, or with its
-// own priority after a conflict.
+// Timers and retries are no events. A reconcile requests them; see Queue.AddWithOpts.
 func Schedule(e Event, now, followUntil time.Time) Decision {
 	d := Decision{Due: now.Add(max(e.burstDelay(), e.throttleDelay())), FollowUntil: followUntil}
 	changesXR := e.Change == XREdited || e.Change == XRDeleted
 	changesResource := e.Change == Setback || e.Change == Progress || e.Change == Composed
 	switch {
 	case changesXR && e.Writer == nil:
-		d.Priority = Urgent
+		d.Priority = priority.Urgent
 		d.FollowUntil = now.Add(followLimit)
 	case changesXR && !e.Echo && now.Before(e.Writer.FollowUntil):
 		// A claim or a parent XR passes a user's change on.
-		d.Priority = Urgent
+		d.Priority = priority.Urgent
 		d.FollowUntil = e.Writer.FollowUntil
 	case changesResource && now.Before(followUntil):
-		d.Priority = Urgent
+		d.Priority = priority.Urgent
 	case e.FanOut > maxUrgentFanOut, e.Change == XRReady:
-		d.Priority = Bulk
+		d.Priority = priority.Bulk
 	case e.Writer != nil:
-		d.Priority = e.Writer.Priority
+		// What a periodic reconcile writes is a change.
+		d.Priority = max(e.Writer.Priority, priority.Bulk)
 	case e.Change == Required, e.Change == Peer, e.Change == Setback:
-		d.Priority = Urgent
+		d.Priority = priority.Urgent
 	default:
-		d.Priority = Bulk
+		d.Priority = priority.Bulk
 	}
 	d.First = e.Unready && e.FanOut > 1
 	d.LatestDue = d.Due
-	if limit := now.Add(maxRoutineWait); d.Priority == Bulk && e.isRoutine() && limit.After(d.Due) {
+	if limit := now.Add(maxRoutineWait); d.Priority == priority.Bulk && e.isRoutine() && limit.After(d.Due) {
 		d.LatestDue = limit
 	}
 	return d
 }
 
-// isRoutine reports whether the next allocation would repeat the reconcile for a bulk event.
+// isRoutine reports whether a bulk event may wait while other XRs allocate.
+//
+// In a scheduler, each XR selects the replicas of all others, so each allocation enqueues every XR.
+// Reconciling them at once is wasted work, because the next allocation enqueues them again. Only two
+// kinds of event can wait for that: a change to a peer, and the XR's own status or write. A change to
+// the XR's resources cannot, because it may be short-lived, like a Job that succeeds and is removed.
 func (e Event) isRoutine() bool {
-	ownResource := e.Change == Progress || e.Change == Composed
-	return e.MayPark && (e.Change == Peer || e.isOwnChange() || ownResource)
+	return e.MayPark && (e.Change == Peer || e.isOwnChange())
 }
 
 // isOwnChange reports whether the event is a change to the XR's status, or its reconcile's write to it.

@@ -6,6 +6,8 @@ package queue
 import (
 	"testing"
 	"time"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 func TestPriority(t *testing.T) {
@@ -13,46 +15,49 @@ func TestPriority(t *testing.T) {
 	now := time.Now()
 	soon := now.Add(time.Minute)
 	const many = 17
-	byUrgent := &Writer{Priority: Urgent}
-	byBulk := &Writer{Priority: Bulk}
-	forUser := &Writer{Priority: Bulk, FollowUntil: soon}
+	byUrgent := &Writer{Priority: priority.Urgent}
+	byBulk := &Writer{Priority: priority.Bulk}
+	byPeriodic := &Writer{Priority: priority.Periodic}
+	forUser := &Writer{Priority: priority.Bulk, FollowUntil: soon}
 	var never time.Time
 	for _, row := range []struct {
 		name     string
 		event    Event
 		followed time.Time
-		priority int
+		priority priority.Level
 		follows  time.Time
 	}{
-		{"another client creates or edits the XR", Event{Change: XREdited}, never, Urgent, now.Add(followLimit)},
-		{"another client deletes the XR", Event{Change: XRDeleted}, never, Urgent, now.Add(followLimit)},
+		{"another client creates or edits the XR", Event{Change: XREdited}, never, priority.Urgent, now.Add(followLimit)},
+		{"another client deletes the XR", Event{Change: XRDeleted}, never, priority.Urgent, now.Add(followLimit)},
 
-		{"until Ready, a resource changes", Event{Change: Composed}, soon, Urgent, soon},
-		{"until Ready, a resource makes progress", Event{Change: Progress, Writer: byBulk}, soon, Urgent, soon},
-		{"until Ready, a resource that many XRs require fails", Event{Change: Setback, FanOut: many}, soon, Urgent, soon},
-		{"until Ready, a claim or a parent writes the XR", Event{Change: XREdited, Writer: forUser}, never, Urgent, soon},
-		{"but only for a limited time", Event{Change: Composed}, now, Bulk, now},
+		{"until Ready, a resource changes", Event{Change: Composed}, soon, priority.Urgent, soon},
+		{"until Ready, a resource makes progress", Event{Change: Progress, Writer: byBulk}, soon, priority.Urgent, soon},
+		{"until Ready, a resource that many XRs require fails", Event{Change: Setback, FanOut: many}, soon, priority.Urgent, soon},
+		{"until Ready, a claim or a parent writes the XR", Event{Change: XREdited, Writer: forUser}, never, priority.Urgent, soon},
+		{"but only for a limited time", Event{Change: Composed}, now, priority.Bulk, now},
 
-		{"an event for more than 16 XRs", Event{Change: Required, FanOut: many}, never, Bulk, never},
-		{"also before Ready", Event{Change: Required, FanOut: many}, soon, Bulk, soon},
-		{"also if an urgent reconcile wrote it", Event{Change: Required, FanOut: many, Writer: byUrgent}, never, Bulk, never},
+		{"an event for more than 16 XRs", Event{Change: Required, FanOut: many}, never, priority.Bulk, never},
+		{"also before Ready", Event{Change: Required, FanOut: many}, soon, priority.Bulk, soon},
+		{"also if an urgent reconcile wrote it", Event{Change: Required, FanOut: many, Writer: byUrgent}, never, priority.Bulk, never},
 
-		{"bulk work writes a nested XR", Event{Change: XREdited, Writer: byBulk}, never, Bulk, never},
-		{"bulk work deletes a nested XR", Event{Change: XRDeleted, Writer: byBulk}, never, Bulk, never},
-		{"bulk work writes its own XR", Event{Change: XREdited, Writer: forUser, Echo: true}, never, Bulk, never},
-		{"bulk work writes a required object", Event{Change: Required, Writer: byBulk}, never, Bulk, never},
-		{"an urgent reconcile writes a nested XR", Event{Change: XREdited, Writer: byUrgent}, never, Urgent, never},
-		{"an urgent reconcile writes the status", Event{Change: XRStatus, Writer: byUrgent, Echo: true}, never, Urgent, never},
-		{"unless that makes the XR Ready", Event{Change: XRReady, Writer: byUrgent, Echo: true}, never, Bulk, never},
-		{"an urgent nested XR writes its status", Event{Change: Composed, Writer: byUrgent}, never, Urgent, never},
+		{"bulk work writes a nested XR", Event{Change: XREdited, Writer: byBulk}, never, priority.Bulk, never},
+		{"bulk work deletes a nested XR", Event{Change: XRDeleted, Writer: byBulk}, never, priority.Bulk, never},
+		{"bulk work writes its own XR", Event{Change: XREdited, Writer: forUser, Echo: true}, never, priority.Bulk, never},
+		{"bulk work writes a required object", Event{Change: Required, Writer: byBulk}, never, priority.Bulk, never},
+		{"periodic work writes a nested XR", Event{Change: XREdited, Writer: byPeriodic}, never, priority.Bulk, never},
+		{"periodic work writes a required object", Event{Change: Required, Writer: byPeriodic}, never, priority.Bulk, never},
+		{"an urgent reconcile writes a nested XR", Event{Change: XREdited, Writer: byUrgent}, never, priority.Urgent, never},
+		{"an urgent reconcile writes the status", Event{Change: XRStatus, Writer: byUrgent, Echo: true}, never, priority.Urgent, never},
+		{"unless that makes the XR Ready", Event{Change: XRReady, Writer: byUrgent, Echo: true}, never, priority.Bulk, never},
+		{"an urgent nested XR writes its status", Event{Change: Composed, Writer: byUrgent}, never, priority.Urgent, never},
 
-		{"a required object changes", Event{Change: Required, FanOut: many - 1}, never, Urgent, never},
-		{"a peer changes", Event{Change: Peer, FanOut: many - 1}, never, Urgent, never},
-		{"a resource fails, drifts or is deleted", Event{Change: Setback}, never, Urgent, never},
+		{"a required object changes", Event{Change: Required, FanOut: many - 1}, never, priority.Urgent, never},
+		{"a peer changes", Event{Change: Peer, FanOut: many - 1}, never, priority.Urgent, never},
+		{"a resource fails, drifts or is deleted", Event{Change: Setback}, never, priority.Urgent, never},
 
-		{"another change to a resource", Event{Change: Composed}, never, Bulk, never},
-		{"another client writes the status", Event{Change: XRStatus}, never, Bulk, never},
-		{"the initial list", Event{Change: Recheck}, never, Bulk, never},
+		{"another change to a resource", Event{Change: Composed}, never, priority.Bulk, never},
+		{"another client writes the status", Event{Change: XRStatus}, never, priority.Bulk, never},
+		{"the initial list", Event{Change: Recheck}, never, priority.Bulk, never},
 	} {
 		want := Decision{Due: now, LatestDue: now, Priority: row.priority, FollowUntil: row.follows}
 		if got := Schedule(row.event, now, row.followed); got != want {
@@ -94,7 +99,7 @@ func TestOnlyRoutineEventsWaitForATurn(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	const many = 17
-	byBulk := &Writer{Priority: Bulk}
+	byBulk := &Writer{Priority: priority.Bulk}
 	for name, tc := range map[string]struct {
 		event    Event
 		followed bool
@@ -105,10 +110,10 @@ func TestOnlyRoutineEventsWaitForATurn(t *testing.T) {
 		"own status":             {event: Event{Change: XRStatus}, wait: maxRoutineWait},
 		"own readiness":          {event: Event{Change: XRReady, Writer: &Writer{}, Echo: true}, wait: maxRoutineWait},
 		"own write":              {event: Event{Change: XREdited, Writer: byBulk, Echo: true}, wait: maxRoutineWait},
-		"new resource":           {event: Event{Change: Progress}, wait: maxRoutineWait},
-		"composed resource":      {event: Event{Change: Composed}, wait: maxRoutineWait},
-		"shorter throttling":     {event: Event{Change: Composed, BreakerDelay: time.Second}, wait: maxRoutineWait},
-		"longer throttling":      {event: Event{Change: Composed, BreakerDelay: time.Minute}, wait: time.Minute},
+		"new resource":           {event: Event{Change: Progress}},
+		"composed resource":      {event: Event{Change: Composed}},
+		"shorter throttling":     {event: Event{Change: XRStatus, BreakerDelay: time.Second}, wait: maxRoutineWait},
+		"longer throttling":      {event: Event{Change: XRStatus, BreakerDelay: time.Minute}, wait: time.Minute},
 		"urgent event of a peer": {event: Event{Change: Peer}},
 		"resource after an edit": {event: Event{Change: Composed}, followed: true},
 		"other required object":  {event: Event{Change: Required, FanOut: many}},

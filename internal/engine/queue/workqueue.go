@@ -9,13 +9,23 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // controller-runtime's workers use a Queue through this interface. Its own implementation has an
 // order that cannot be changed.
 var _ priorityqueue.PriorityQueue[reconcile.Request] = &Queue{}
 
+// Requeue returns the result with which a reconcile requests the next one.
+func Requeue(after time.Duration, level priority.Level) reconcile.Result {
+	return reconcile.Result{RequeueAfter: after, Priority: new(int(level))}
+}
+
 // AddWithOpts adds a timer or a retry. The default priority is Bulk, and RateLimited overrides After.
+//
+// A bulk timer is a deadline: it raises the XR's periodic work only when it expires. Otherwise a long
+// grace period would turn every renewal before its end into bulk work.
 func (q *Queue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.Request) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -28,7 +38,12 @@ func (q *Queue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.Reque
 		}
 		q.metrics.retries.Inc()
 		due := time.Now().Add(o.After)
-		q.addLocked(q.itemLocked(req.NamespacedName), request{due: due, latestDue: due, priority: ptr.Deref(o.Priority, Bulk)})
+		r := request{due: due, latestDue: due, priority: priority.Level(ptr.Deref(o.Priority, int(priority.Bulk)))}
+		if r.priority == priority.Bulk {
+			r.priority = priority.Periodic
+			r.deadline = due
+		}
+		q.addLocked(q.itemLocked(req.NamespacedName), r)
 	}
 }
 

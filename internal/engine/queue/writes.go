@@ -10,6 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // writeRetention is how long the event of a write may take. A later one counts as another client's.
@@ -20,7 +22,7 @@ const VersionDeleted = "deleted"
 
 // A Writer describes the reconcile that makes a write.
 type Writer struct {
-	Priority int
+	Priority priority.Level
 	// FollowUntil is that of the last Decision on the reconciled XR.
 	FollowUntil time.Time
 
