@@ -199,7 +199,7 @@ test: controlplane ## Run the unit tests, the simulated scenarios and the main i
 test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to make test and make test-race.
 	$(GO_TEST) -count 1 -tags integration,ci ./test/integration $(ARGS)
 	$(GO_TEST) -count 1 -tags integration,ci ./test/e2e/... ./test/sim/safety $(ARGS)
-	SEEDS=1 $(GO_TEST) -count 1 -skip TestPlacingAFleetTakesFewRuns//XRs200 ./test/sim/scheduling $(ARGS)
+	SEEDS=1 $(GO_TEST) -count 1 -skip 'TestPlacingAFleetTakesFewRuns//XRs200|TestChangeDoesNotWaitForRenewals/Nested' ./test/sim/scheduling $(ARGS)
 	$(GO_TEST) -count 1 -run TestCrashAtEveryWrite ./test/sim/scenarios $(ARGS)
 	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestTenantReaches|TestAPIServer' ./test/sim/safety ./test/sim/scenarios $(ARGS)
 

@@ -34,6 +34,8 @@ type Env struct {
 	// With a shared operator, these hold the names that ServeFunction and CreateComposition chose.
 	functions    map[string]string
 	compositions map[schema.GroupKind]string
+	// sdkTTL is true after AsShipped.
+	sdkTTL bool
 	// failCall, unless it holds nil, selects the calls of the test's functions that fail.
 	failCall *atomic.Pointer[func() bool]
 }

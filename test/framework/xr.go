@@ -23,6 +23,9 @@ import (
 // refer to it by the name. Its Function is called FunctionName(name).
 func (env *Env) ServeFunction(name string, handler functions.Handler) *functions.Server {
 	env.T.Helper()
+	if env.sdkTTL {
+		handler = withSDKTTL(handler)
+	}
 	serve := env.Cluster.Serve
 	if env.Cluster.Operator != nil {
 		env.functions[name], handler = name+"-"+env.Namespace, env.unreliable(handler)

@@ -145,18 +145,35 @@ func TestDataIsLostOnlyWithConsent(t *testing.T) {
 	for _, seed := range framework.Seeds(count) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
-			framework.SeededScenario(t, seed, func(t *testing.T) {
-				p := &platform{Env: framework.New(t), random: rand.New(rand.NewPCG(seed, 0)), restarts: shared}
-				if p.Cluster.IsSimulated() {
-					p.restarts = &restarts{}
-				}
-				p.restarts.join(p.Env)
-				p.fleet = newFleet(framework.New(t), seed, p.restarts, revoked)
-				newModel(p).run(seed)
-				revoked.finish(seed)
-			})
+			playSeed(t, seed, framework.New, shared, revoked)
 		})
 	}
+}
+
+// This is one seed of TestDataIsLostOnlyWithConsent, with the shipped options.
+func TestDataSurvivesWhileResponsesExpire(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a short run has only the seeds without timers")
+	}
+	if framework.IsSimulated() {
+		t.Parallel()
+	}
+	asShipped := func(t *testing.T) *framework.Env { return framework.New(t).AsShipped() }
+	playSeed(t, framework.FirstSeed, asShipped, &restarts{}, &revocations{states: map[string]int{}})
+}
+
+func playSeed(t *testing.T, seed uint64, newEnv func(*testing.T) *framework.Env, shared *restarts, revoked *revocations) {
+	t.Helper()
+	framework.SeededScenario(t, seed, func(t *testing.T) {
+		p := &platform{Env: newEnv(t), random: rand.New(rand.NewPCG(seed, 0)), restarts: shared}
+		if p.Cluster.IsSimulated() {
+			p.restarts = &restarts{}
+		}
+		p.restarts.join(p.Env)
+		p.fleet = newFleet(newEnv(t), seed, p.restarts, revoked)
+		newModel(p).run(seed)
+		revoked.finish(seed)
+	})
 }
 
 func (m *model) run(seed uint64) {

@@ -109,6 +109,11 @@ func (p *platform) report(gadget, ready, synced string) {
 	p.Must(p.Client.Status().Patch(p.T.Context(), p.Object(framework.GadgetKind, gadget), client.RawPatch(types.MergePatchType, fmt.Appendf(nil, patch, ready, synced))))
 }
 
+func setReading(env *framework.Env, obj client.Object, reading string) {
+	patch := fmt.Appendf(nil, `{"status":{"reading":%q}}`, reading)
+	env.Must(env.Client.Status().Patch(env.T.Context(), obj, client.RawPatch(types.MergePatchType, patch)))
+}
+
 // omitIfAnnotated makes a replica with the annotation "omit" compose nothing.
 func omitIfAnnotated(next functions.Handler) functions.Handler {
 	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -189,13 +194,53 @@ func TestOnlyRoutineEventsWaitForEndlessAllocations(t *testing.T) {
 		p.MergePatch(fleet[0], `{"spec":{"note":"edited"}}`)
 		p.within(promptly, "a user's edit", hasSpec("fleet-0", "note", "edited"))
 
-		p.Must(p.Client.Status().Patch(t.Context(), parent, client.RawPatch(types.MergePatchType, []byte(`{"status":{"reading":"revoked"}}`))))
+		setReading(p.Env, parent, "revoked")
 		p.within(promptly, "a parent's revocation", hasSpec("child", "access", "revoked"))
 
 		p.MergePatch(spare, `{"spec":{"capacity":"1"}}`)
 		waitSimulated(promptly)
 		p.MergePatch(p.Object(partKind, "omitting-0"), `{"metadata":{"annotations":{"omit":"true"}}}`)
 		p.within(framework.GracePeriod+2*promptly, "a child's deletion", p.Gone(p.Object(framework.GadgetKind, "omitting-0")))
+	})
+}
+
+// runJobOnce composes a Gadget that stands for a Job, until it has seen its success. It has a selector,
+// so the XR could take the turn.
+func (p *platform) runJobOnce(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp := respond.To(req)
+	respond.Require(rsp, "clusters", selectorOf(partKind, p.labels("cluster")))
+	job, exists := respond.ObservedComposed(req, "job")
+	result := cmp.Or(text(respond.Observed(req), "status", "reading"), text(job, "status", "reading"))
+	respond.Status(rsp, object{"reading": result})
+	if exists || result == "" {
+		respond.Desire(rsp, "job", framework.Gadget("job", object{}), fnv1.Ready_READY_TRUE)
+	}
+	return rsp, nil
+}
+
+func TestOwnResourcesDoNotWaitForEndlessAllocations(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		p := newPlatform(t, framework.AppKind, nil)
+		rollouttest.RunProvider(p.Env)
+		p.addCluster("a", 1)
+		owner := p.deploy("owner", 1)
+		migration := p.CreateXR(framework.AppKind, "migration", framework.ComposedBy(p.Compose(framework.AppKind, "job", p.runJobOnce)))
+		p.WaitReady(owner, migration)
+		p.Settle()
+		p.allocateWithoutEnd(queue.Turn{})
+
+		p.report("owner-0", "False", "True")
+		p.within(promptly, "a replica's loss of readiness", func() (bool, string) {
+			healthy := p.Condition(owner, commonv1.TypeHealthy)
+			return healthy["status"] != "True", fmt.Sprint(healthy)
+		})
+
+		job := p.Object(framework.GadgetKind, "job")
+		setReading(p.Env, job, "succeeded")
+		p.within(promptly, "the Job's success", p.HasField(migration, "succeeded", "status", "reading"))
+		p.Must(p.DeleteConfirmed(job))
+		waitSimulated(2 * routineWait)
+		p.Consistently("the Job runs once", time.Second, p.Gone(job))
 	})
 }
 

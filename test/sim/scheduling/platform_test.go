@@ -45,7 +45,12 @@ type platform struct {
 // newPlatform serves one function for all kinds. wrap may be nil.
 func newPlatform(t *testing.T, kind schema.GroupVersionKind, wrap func(functions.Handler) functions.Handler) *platform {
 	t.Helper()
-	p := &platform{Env: framework.Parallel(t), kind: kind}
+	return newPlatformIn(framework.Parallel(t), kind, wrap)
+}
+
+func newPlatformIn(env *framework.Env, kind schema.GroupVersionKind, wrap func(functions.Handler) functions.Handler) *platform {
+	env.T.Helper()
+	p := &platform{Env: env, kind: kind}
 	var handler functions.Handler = p.compose
 	if wrap != nil {
 		handler = wrap(handler)

@@ -163,6 +163,18 @@ func TestPlacementsFitTheCapacityThatTheyRead(t *testing.T) {
 	})
 }
 
+func TestPlacementsFitWhileResponsesExpire(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a short run has only the seeds without timers")
+	}
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		p := newPlatformIn(framework.New(t).AsShipped(), framework.TeamKind, nil)
+		for _, violation := range playScheduler(p, rand.New(rand.NewPCG(framework.FirstSeed, 0))) {
+			t.Error(violation)
+		}
+	})
+}
+
 func TestLeanPlacementsAndResizesFitTheCapacityThatTheyRead(t *testing.T) {
 	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand) {
 		p := newPlatform(t, kind, nil)
