@@ -214,6 +214,8 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 	state.locksStatus = state.locksStatus || outcome.WriteUnknown
 	// A new revision explains this reconcile's writes, so the circuit breaker does not count them.
 	outcome.Exempt = state.setRevision(request.Values.Selection.Revision)
+	untilPeriodic := state.refresh.untilPeriodic(request, now)
+	outcome.Expires = now.Add(untilPeriodic)
 	handle.Finish(outcome)
 
 	result, isRetry, err := retry(handle, &request.Values.Results, o)
@@ -221,7 +223,7 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 		if delay := state.untilDeadline(handle, &request.Values, o, triggered, now); delay > 0 {
 			handle.SetDeadline(delay)
 		}
-		result = queue.Requeue(state.refresh.untilPeriodic(request, now), priority.Periodic)
+		result = queue.Requeue(untilPeriodic, priority.Periodic)
 	}
 	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
 	return result, err

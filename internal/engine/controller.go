@@ -133,6 +133,8 @@ type objectState struct {
 	finished bool
 	// yielded is true from a reconcile that yields until one ends without being aborted.
 	yielded bool
+	// expires is the Outcome.Expires of the last reconcile that was not aborted.
+	expires time.Time
 	// lastTriggeredByKind is when an event of each kind last started a reconcile. It has only the
 	// kinds whose WatchPolicy sets a minimum interval, and may be nil.
 	lastTriggeredByKind map[schema.GroupVersionKind]time.Time

@@ -65,9 +65,10 @@ func (r *Reconcile) catchUpWatches(ctx context.Context) error {
 }
 
 // flushParents reports whether a parent XR in this process has yet to finish its reconcile for an
-// event that arrived before the given time. It enqueues such a parent without throttling. Later
-// events do not count, so that a busy parent cannot keep the caller waiting. A parent that has
-// yielded always counts, because it has planned writes that may restore what the caller would delete.
+// event that arrived, or a response that expired, before the given time. It enqueues such a parent
+// without throttling, and ahead of periodic work. Later events do not count, so that a busy parent
+// cannot keep the caller waiting. A parent that has yielded always counts, because it has planned
+// writes that may restore what the caller would delete.
 func (r *Reconcile) flushParents(before time.Time) (waiting bool) {
 	precedes := func(cause *Cause) bool { return cause != nil && cause.at.Before(before) }
 	for _, parent := range r.controller.lineage(r.key)[1:] {
@@ -75,10 +76,11 @@ func (r *Reconcile) flushParents(before time.Time) (waiting bool) {
 			continue
 		}
 		queued, running := parent.controller.unfinishedCauses(parent.key)
-		if precedes(queued) {
+		needsRun := precedes(queued) || parent.controller.expiredBefore(parent.key, before)
+		if needsRun {
 			parent.controller.Enqueue(parent.key)
 		}
-		waiting = waiting || precedes(queued) || precedes(running) || parent.controller.hasYielded(parent.key)
+		waiting = waiting || needsRun || precedes(running) || parent.controller.hasYielded(parent.key)
 	}
 	return waiting
 }

@@ -72,6 +72,8 @@ type Outcome struct {
 	// Ready is true if the object is ready and its resources needed no write. A user's change is then
 	// complete, and no longer makes the events of those resources urgent.
 	Ready bool
+	// Expires is when the reconcile's results need a periodic reconcile, or zero.
+	Expires time.Time
 	// Selects is true if the reconcile has read a selector, so that the object could take a turn.
 	Selects bool
 	// Yield, if set, repeats the reconcile once it has this turn. It requires Aborted.
@@ -128,6 +130,7 @@ func (c *Controller) storeOutcome(key types.NamespacedName, o Outcome) {
 		state.yielded = o.Aborted && (state.yielded || o.Yield != nil)
 		if !o.Aborted {
 			state.changeDue = time.Time{}
+			state.expires = o.Expires
 		}
 	}
 }
@@ -138,6 +141,14 @@ func (c *Controller) hasYielded(key types.NamespacedName) bool {
 	defer c.mu.Unlock()
 	state, ok := c.states[key]
 	return ok && state.yielded
+}
+
+// expiredBefore reports whether the XR has yet to finish a periodic reconcile that was due before the time.
+func (c *Controller) expiredBefore(key types.NamespacedName, limit time.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	state, ok := c.states[key]
+	return ok && !state.expires.IsZero() && state.expires.Before(limit)
 }
 
 // causeToCharge returns the cause under which the circuit breaker counts the reconcile's writes, or

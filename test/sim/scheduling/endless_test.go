@@ -213,7 +213,7 @@ func (p *platform) runJobOnce(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRe
 	result := cmp.Or(text(respond.Observed(req), "status", "reading"), text(job, "status", "reading"))
 	respond.Status(rsp, object{"reading": result})
 	if exists || result == "" {
-		respond.Desire(rsp, "job", framework.Gadget("job", object{}), fnv1.Ready_READY_TRUE)
+		desire(req, rsp, "job", p.Object(framework.GadgetKind, "job"))
 	}
 	return rsp, nil
 }
@@ -222,16 +222,14 @@ func TestOwnResourcesDoNotWaitForEndlessAllocations(t *testing.T) {
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		p := newPlatform(t, framework.AppKind, nil)
 		rollouttest.RunProvider(p.Env)
-		p.addCluster("a", 1)
-		owner := p.deploy("owner", 1)
 		migration := p.CreateXR(framework.AppKind, "migration", framework.ComposedBy(p.Compose(framework.AppKind, "job", p.runJobOnce)))
-		p.WaitReady(owner, migration)
+		p.WaitReady(migration)
 		p.Settle()
 		p.allocateWithoutEnd(queue.Turn{})
 
-		p.report("owner-0", "False", "True")
-		p.within(promptly, "a replica's loss of readiness", func() (bool, string) {
-			healthy := p.Condition(owner, commonv1.TypeHealthy)
+		p.report("job", "False", "True")
+		p.within(promptly, "a resource's loss of readiness", func() (bool, string) {
+			healthy := p.Condition(migration, commonv1.TypeHealthy)
 			return healthy["status"] != "True", fmt.Sprint(healthy)
 		})
 

@@ -113,7 +113,8 @@ func (o *overload) record(name string) (cost time.Duration) {
 }
 
 // composeMember copies a required setting and a Gadget's reading to the status, and composes a grant
-// until spec.grantUntil. A claim's XR passes that work on to a nested XR.
+// until spec.grantUntil. A claim's XR passes that work on to a nested XR, but drops the grant by
+// mistake until spec.mistakeUntil.
 func composeMember(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 	rsp := respond.To(req)
 	spec := func(field string) string { return text(respond.Observed(req), "spec", field) }
@@ -123,6 +124,10 @@ func composeMember(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		obj.SetNamespace(spec("tenant"))
 		obj.SetName(name)
 		respond.Desire(rsp, resource, obj.Object, fnv1.Ready_READY_TRUE)
+	}
+	isBefore := func(field string) bool {
+		until, err := time.Parse(time.RFC3339, spec(field))
+		return err == nil && time.Now().Before(until)
 	}
 	value := spec("value")
 	if name := spec("settings"); name != "" {
@@ -138,6 +143,9 @@ func composeMember(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		for _, field := range []string{"tenant", "gadget", "grantUntil"} {
 			childSpec[field] = spec(field)
 		}
+		if isBefore("mistakeUntil") {
+			childSpec["grantUntil"] = ""
+		}
 		compose("child", partKind, nameOf(req)+"-nested", object{"spec": childSpec})
 		respond.Status(rsp, object{"value": text(child, "status", "value"), "reading": reading})
 		respond.Connection(rsp, "endpoint", []byte(reading))
@@ -146,7 +154,7 @@ func composeMember(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 	if name := spec("gadget"); name != "" {
 		compose("child", framework.GadgetKind, name, object{})
 	}
-	if until, err := time.Parse(time.RFC3339, spec("grantUntil")); err == nil && time.Now().Before(until) {
+	if isBefore("grantUntil") {
 		compose("grant", corev1.SchemeGroupVersion.WithKind("ConfigMap"), "grant", object{})
 	}
 	respond.Status(rsp, object{"value": value, "reading": reading})

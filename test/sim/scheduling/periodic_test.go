@@ -91,7 +91,7 @@ func changeDuringOverload(o *overload, sizes []int) {
 			}
 		})
 		measure("a revocation", graceCalls+limit, func() {
-			o.MergePatch(team, `{"spec":{"grantUntil":""}}`) // A nested XR's deletion check also waits for its parent.
+			o.MergePatch(team, `{"spec":{"grantUntil":""}}`)
 			o.await(o.Gone(grant))
 		})
 		expectUnwritten()
@@ -130,6 +130,28 @@ func TestRolloutsAndPlacementsDoNotWaitForRenewals(t *testing.T) {
 			o.WaitReady(waiting)
 		})
 		expectUnwritten()
+	})
+}
+
+func TestDeletionCheckRaisesTheRenewalOfTheParent(t *testing.T) {
+	skipLargeFleetIfShort(t)
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		const grace = 90 * time.Second // The parent's response expires during it.
+		o := newOverload(t, shape{}, 2)
+		children := &v1.Composition{}
+		children.Name = o.parts
+		o.MergePatch(children, `{"metadata":{"annotations":{%q:%q}}}`, v1.AnnotationDeletionGracePeriod, grace.String())
+		parent := o.add("parent", object{"nested": o.parts})
+		grant := o.grant(parent, time.Hour)
+		uid := o.WaitUID(grant)
+		o.grow(600, callCost)
+
+		o.MergePatch(parent, `{"spec":{"mistakeUntil":%q}}`, time.Now().Add(20*time.Second).Format(time.RFC3339))
+		o.Consistently("the parent's renewal cancels the deletion", grace+20*time.Second, o.Intact(grant, uid))
+
+		o.MergePatch(parent, `{"spec":{"grantUntil":""}}`)
+		waitSimulated(grace)
+		o.overtakes("the child's deletion check", 50, func() { o.await(o.Gone(grant)) })
 	})
 }
 
