@@ -107,7 +107,7 @@ spec:
       labels:
         severity: info
       annotations:
-        summary: Changes are reconciled late.
+        summary: Changes or expired responses are reconciled late.
         description: >-
           {{ $value | humanizePercentage }} of the changes for {{ $labels.controller }} are reconciled
           within 5 seconds. The objective is 99%.

@@ -2444,7 +2444,7 @@ spec:
         description: '{{ $value | humanizePercentage }} of the changes for {{ $labels.controller
           }} are reconciled within 5 seconds. The objective is 99%.'
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchslowtoreact
-        summary: Changes are reconciled late.
+        summary: Changes or expired responses are reconciled late.
       expr: |-
         sum without (instance, pod, le) (increase(crosswatch_event_to_reconcile_seconds_bucket{le=~"5|5[.]0"}[5m])) / (
 
