@@ -38,9 +38,6 @@ func Render(state *model.State, out pipeline.Output) (*model.Draft, error) {
 	if err := d.render(); err != nil {
 		return d.Draft, err
 	}
-	if err := d.checkEchoedNames(); err != nil {
-		return d.Draft, err
-	}
 	return d.Draft, d.restoreNames()
 }
 

@@ -49,7 +49,8 @@ func (d *renderer) match() (*Match, error) {
 	var present []dependency.Reference // objects that exist or are about to be created
 	for _, res := range d.Resources {
 		m.Dependencies = append(m.Dependencies, res.Ref)
-		if res.Err == nil {
+		hasBorrowedName := res.Impostor != nil && d.State.ObservedAt(res.Ref) == nil
+		if res.Err == nil && !hasBorrowedName {
 			present = append(present, res.Ref)
 		}
 	}

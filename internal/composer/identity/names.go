@@ -20,32 +20,9 @@ import (
 // generatedSuffix matches the end of a derived name, or of a random one from Crossplane v1.
 var generatedSuffix = regexp.MustCompile(`^([0-9a-f]{12}|[0-9a-z]{5})$`)
 
-// derivedName matches a name that may have been derived from the UID of an XR.
-var derivedName = regexp.MustCompile(`-[0-9a-f]{12}$`)
-
 // Derives reports whether the object name was derived from this XR's UID for the resource.
 func Derives(s *model.State, resourceName, objectName string) bool {
 	return strings.HasSuffix(objectName, xr.NameSuffix(s.XR.GetUID(), resourceName))
-}
-
-// checkEchoedNames returns an error if a resource would take another XR's generated name from an
-// object of another kind. Functions often return the observed name, and a tenant can create a
-// ConfigMap that has any name and poses as a resource of its XR.
-func (d *renderer) checkEchoedNames() error {
-	for _, res := range d.Resources {
-		name := res.Ref.Name
-		if res.Generated || !derivedName.MatchString(name) || Derives(d.State, res.Name, name) || strings.HasSuffix(name, string(d.State.XR.GetUID())) {
-			continue
-		}
-		namesakes := slices.DeleteFunc(slices.Clone(d.State.Composed), func(o *model.Observation) bool {
-			return o.Name != res.Name || o.Ref.Name != name || o.Ref.Namespace == ""
-		})
-		sameKind := func(o *model.Observation) bool { return o.Ref.GVK.GroupKind() == res.Ref.GVK.GroupKind() }
-		if len(namesakes) > 0 && !slices.ContainsFunc(namesakes, sameKind) {
-			return d.State.Restore.Require("the generated name of "+namesakes[0].Ref.String(), "delete that object")
-		}
-	}
-	return nil
 }
 
 // setGenerateName sets metadata.generateName to the prefix of a generated name, as Crossplane does.

@@ -19,9 +19,8 @@ import (
 )
 
 // An object's resource names are annotations, so a tenant can make an object in its namespace pose as
-// any resource of a cluster-scoped XR. Only the pipeline knows where a resource belongs. Some
-// functions repeat the observed name and namespace, so a run that did not observe the resource counts
-// too.
+// any resource of an XR. Only the pipeline knows where a resource belongs. Some functions repeat the
+// observed name and namespace, so a run that did not observe the resource counts too.
 
 // otherNamespace returns the OtherNamespace of a resource, given the namespace in the last run.
 func (d *renderer) otherNamespace(res *model.Resource, requested string) string {
@@ -43,17 +42,29 @@ func (n *Naming) recordRun(desired map[string]*fnv1.Resource) {
 		case o == nil:
 			fields := identifyingFields(resource)
 			n.state.Unobserved[name] = types.NamespacedName{Namespace: fields.GetNamespace(), Name: fields.GetName()}
-		case isNamesakeElsewhere(o, resource):
+		case n.borrowsName(name, resource, o):
 			n.namesakes[name] = o
 		}
 	}
 }
 
-// isNamesakeElsewhere reports whether the resource has the object's name in another namespace.
-func isNamesakeElsewhere(o *model.Observation, resource *fnv1.Resource) bool {
+// borrowsName reports whether a resource has the name of a namespaced object, but another namespace or
+// kind. A tenant can give such an object any name, and providers find an external resource by its name.
+func (n *Naming) borrowsName(name string, resource *fnv1.Resource, o *model.Observation) bool {
 	fields := identifyingFields(resource)
-	bothNamespaced := o.Ref.Namespace != "" && fields.GetNamespace() != ""
-	return bothNamespaced && fields.GetNamespace() != o.Ref.Namespace && fields.GetName() == o.Ref.Name
+	if o.Ref.Namespace == "" || fields.GetName() != o.Ref.Name {
+		return false
+	}
+	if n.state.Scope != v1.ScopeNamespaced && fields.GetNamespace() != "" && fields.GetNamespace() != o.Ref.Namespace {
+		return true
+	}
+	if isKindOf(o, resource) || Derives(n.state, name, o.Ref.Name) {
+		return false
+	}
+	// After a change of kind, the name belongs to the new object.
+	return !slices.ContainsFunc(n.state.Composed, func(own *model.Observation) bool {
+		return own.Ref.Name == o.Ref.Name && HasName(own, name) && isKindOf(own, resource)
+	})
 }
 
 // dropContested removes a namespaced object from the view if an object outside its namespace has the
@@ -72,18 +83,16 @@ func dropContested(s *model.State, v view) {
 // FindImpostors sets the state's Impostors. It must follow the last run, whose desired state it receives.
 //
 // An object is a suspect if the XR's records do not list its resource in its namespace, or if that
-// resource has the object's name in another namespace. Only a run that does not observe the resource
-// can clear it. Suspects are rare: a resource name was forged, a write of the status has failed, or
-// the pipeline has changed a namespace.
+// resource borrows the object's name. Only a run that does not observe the resource can clear it.
+// Suspects are rare: a resource name was forged, a write of the status has failed, or the pipeline
+// has changed a namespace or a kind.
 func (n *Naming) FindImpostors(desired *fnv1.State, run func(observed *fnv1.State) (*fnv1.State, error)) error {
-	if n.state.Scope == v1.ScopeNamespaced {
-		return nil
-	}
 	all := n.view
-	suspects := n.unrecorded(desired)
+	unrecorded := n.unrecorded(desired)
+	suspects := maps.Clone(unrecorded)
 	// The last run may have observed another object, to which the repeated name led an earlier run.
 	for name, o := range n.namesakes {
-		if isNamesakeElsewhere(o, desired.GetResources()[name]) {
+		if n.borrowsName(name, desired.GetResources()[name], o) {
 			suspects[name] = o
 		}
 	}
@@ -91,7 +100,7 @@ func (n *Naming) FindImpostors(desired *fnv1.State, run func(observed *fnv1.Stat
 	// A staged pipeline desires a resource only once it observes an earlier one, so this repeats.
 	for {
 		maps.DeleteFunc(suspects, func(name string, o *model.Observation) bool {
-			return n.isCleared(name, o, desired.GetResources()[name])
+			return n.isCleared(name, o, desired.GetResources()[name], unrecorded[name] == nil)
 		})
 		proven := maps.Clone(all)
 		maps.DeleteFunc(proven, func(name string, _ *model.Observation) bool { return suspects[name] != nil })
@@ -117,10 +126,10 @@ func (n *Naming) FindImpostors(desired *fnv1.State, run func(observed *fnv1.Stat
 // isCleared reports whether the suspect has not chosen where the resource is written. It can give its
 // name only to a resource of its own kind and namespace. The namespace alone proves nothing, because
 // a cluster-scoped kind ignores it.
-func (n *Naming) isCleared(name string, suspect *model.Observation, resource *fnv1.Resource) bool {
+func (n *Naming) isCleared(name string, suspect *model.Observation, resource *fnv1.Resource, trustsNamespace bool) bool {
 	fields := identifyingFields(resource)
 	unobserved, ran := n.state.Unobserved[name]
-	if !ran || unobserved.Namespace != fields.GetNamespace() {
+	if !ran || !trustsNamespace && unobserved.Namespace != fields.GetNamespace() {
 		return false
 	}
 	belongsThere := suspect.Ref.Namespace == unobserved.Namespace && isKindOf(suspect, resource)
@@ -128,7 +137,7 @@ func (n *Naming) isCleared(name string, suspect *model.Observation, resource *fn
 }
 
 // unrecorded returns the namespaced objects of desired resources that the XR's records do not cover.
-// An XR without records trusts its objects, as after a takeover or a restore.
+// An XR without records trusts its objects, as after a takeover or a restore. A namespaced XR has none.
 func (n *Naming) unrecorded(desired *fnv1.State) view {
 	records := sets.New(n.state.XR.Records().Namespaces...)
 	found := view{}

@@ -33,15 +33,17 @@ func TestFindImpostorsOfAPipelineThatRepeatsNames(t *testing.T) {
 		recorded                 string
 		targetIsComposed, wanted bool
 	}{
-		"AnotherNamespace":       {kind: "ConfigMap", namespace: "vault", recorded: "app", wanted: true},
-		"NoRecords":              {kind: "ConfigMap", namespace: "vault", wanted: true},
-		"FormerNamespace":        {kind: "ConfigMap", namespace: "vault", recorded: "admin", wanted: true},
-		"AnotherResourceOfTheXR": {kind: "Secret", namespace: "vault", recorded: "app", targetIsComposed: true, wanted: true},
-		"NoNamespace":            {kind: "ConfigMap", recorded: "app", wanted: true},
-		"AnotherKind":            {kind: "ConfigMap", namespace: "tenant", recorded: "app", wanted: true},
-		"FixedName":              {kind: "ConfigMap", namespace: "vault", fixedName: "chosen", recorded: "admin"},
-		"RecordedChangeOfKind":   {kind: "ConfigMap", namespace: "tenant", recorded: "admin"},
-		"FailedStatusWrite":      {kind: "Secret", namespace: "tenant", recorded: "app"},
+		"AnotherNamespace":           {kind: "ConfigMap", namespace: "vault", recorded: "app", wanted: true},
+		"NoRecords":                  {kind: "ConfigMap", namespace: "vault", wanted: true},
+		"FormerNamespace":            {kind: "ConfigMap", namespace: "vault", recorded: "admin", wanted: true},
+		"AnotherResourceOfTheXR":     {kind: "Secret", namespace: "vault", recorded: "app", targetIsComposed: true, wanted: true},
+		"NoNamespace":                {kind: "ConfigMap", recorded: "app", wanted: true},
+		"AnotherKind":                {kind: "ConfigMap", namespace: "tenant", recorded: "app", wanted: true},
+		"FixedName":                  {kind: "ConfigMap", namespace: "vault", fixedName: "chosen", recorded: "admin"},
+		"RecordedChangeOfKind":       {kind: "ConfigMap", namespace: "tenant", recorded: "admin", wanted: true},
+		"ClusterScopedKind":          {kind: "ConfigMap", recorded: "admin", wanted: true},
+		"ChangeOfKindWithAFixedName": {kind: "ConfigMap", namespace: "tenant", fixedName: "chosen", recorded: "admin"},
+		"FailedStatusWrite":          {kind: "Secret", namespace: "tenant", recorded: "app"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -63,19 +65,80 @@ func TestFindImpostorsOfAPipelineThatRepeatsNames(t *testing.T) {
 				return &fnv1.State{Resources: map[string]*fnv1.Resource{"admin": {Resource: secret}}}, err
 			}
 
-			naming := NewNaming(state, nil)
-			var desired *fnv1.State
-			for done := false; !done; {
-				observed, err := naming.Observed()
-				must(t, err)
-				desired, err = run(observed)
-				done, err = naming.Accept(desired, err)
-				must(t, err)
-			}
-			must(t, naming.FindImpostors(desired, run))
+			findImpostors(t, NewNaming(state, nil), run)
 			if found := state.Impostors["admin"] != nil; found != tc.wanted {
 				t.Errorf("found an impostor: %t, want %t", found, tc.wanted)
 			}
 		})
 	}
+}
+
+// The pipeline of a namespaced XR desires the Bucket "db", and a Deployment and a Service that are both
+// called "web". It repeats the observed names and namespaces, and then sets any fixed name.
+func TestObjectLendsItsNameOnlyToItsOwnKind(t *testing.T) {
+	t.Parallel()
+	type existing struct{ kind, name, resource, shared string }
+	derived := xr.ComposedName("uid", "db", "shop")
+	foreign := xr.ComposedName("other", "db", "shop")
+	for name, tc := range map[string]struct {
+		objects   []existing
+		fixedName string
+		moves     xr.Moves
+		impostor  bool
+		runs      int
+	}{
+		"PlainName":             {objects: []existing{{"ConfigMap", "orders", "db", ""}}, impostor: true, runs: 2},
+		"NameOfAnotherXR":       {objects: []existing{{"ConfigMap", foreign, "db", ""}}, impostor: true, runs: 2},
+		"SharedName":            {objects: []existing{{"ConfigMap", foreign, "other", `["db"]`}}, impostor: true, runs: 2},
+		"NameOfAnotherResource": {objects: []existing{{"ConfigMap", "logs", "db", ""}, {"Bucket", "logs", "logs", ""}}, impostor: true, runs: 3},
+
+		"Takeover":                  {objects: []existing{{"Bucket", "shop-x7k2p", "db", ""}}, runs: 1},
+		"Restore":                   {objects: []existing{{"Bucket", foreign, "db", ""}}, runs: 1},
+		"DeclaredMove":              {objects: []existing{{"Bucket", foreign, "old", ""}}, moves: xr.Moves{"old": "db"}, runs: 1},
+		"GeneratedName":             {objects: []existing{{"Cache", derived, "db", ""}}, runs: 1},
+		"FixedName":                 {objects: []existing{{"Cache", "orders", "db", ""}}, fixedName: "orders", runs: 2},
+		"RestoreAfterAChangeOfKind": {objects: []existing{{"Cache", foreign, "db", ""}, {"Bucket", foreign, "db", ""}}, runs: 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			metadata := object{"namespace": "tenant", "name": "shop", "uid": "uid"}
+			state := &model.State{XR: xr.New(&unstructured.Unstructured{Object: object{"metadata": metadata}}, false), Scope: v1.ScopeNamespaced}
+			for _, e := range append(tc.objects, existing{"Deployment", "web", "pods", ""}, existing{"Service", "web", "service", ""}) {
+				obj := &unstructured.Unstructured{Object: object{"apiVersion": "v1", "kind": e.kind, "metadata": object{"namespace": "tenant", "name": e.name}}}
+				obj.SetAnnotations(map[string]string{v1.AnnotationCompositionResourceName: e.resource, v1.AnnotationSharedResourceNames: e.shared})
+				readable, err := structpb.NewStruct(obj.Object)
+				must(t, err)
+				state.Composed = append(state.Composed, &model.Observation{Name: e.resource, Ref: model.ReferenceTo(obj), Object: obj, Converted: readable})
+			}
+			runs := 0
+			findImpostors(t, NewNaming(state, tc.moves), func(observed *fnv1.State) (*fnv1.State, error) {
+				runs++
+				desired := &fnv1.State{Resources: map[string]*fnv1.Resource{}}
+				for _, e := range []existing{{"Bucket", tc.fixedName, "db", ""}, {"Deployment", "web", "pods", ""}, {"Service", "web", "service", ""}} {
+					seen := identifyingFields(observed.GetResources()[e.resource])
+					metadata := object{"namespace": seen.GetNamespace(), "name": cmp.Or(e.name, seen.GetName())}
+					resource, err := structpb.NewStruct(object{"apiVersion": "v1", "kind": e.kind, "metadata": metadata})
+					must(t, err)
+					desired.Resources[e.resource] = &fnv1.Resource{Resource: resource}
+				}
+				return desired, nil
+			})
+			if found := len(state.Impostors) > 0; found != tc.impostor || runs != tc.runs {
+				t.Errorf("found an impostor: %t, in %d runs; want %t, in %d", found, runs, tc.impostor, tc.runs)
+			}
+		})
+	}
+}
+
+func findImpostors(t *testing.T, naming *Naming, run func(observed *fnv1.State) (*fnv1.State, error)) {
+	t.Helper()
+	var desired *fnv1.State
+	for done := false; !done; {
+		observed, err := naming.Observed()
+		must(t, err)
+		desired, err = run(observed)
+		done, err = naming.Accept(desired, err)
+		must(t, err)
+	}
+	must(t, naming.FindImpostors(desired, run))
 }

@@ -38,7 +38,7 @@ type Naming struct {
 	// view is that of the next run, and tried has the earlier views of the same names.
 	view  view
 	tried []view
-	// namesakes has the observed objects whose names a run has desired in another namespace.
+	// namesakes has the observed objects whose names a run has desired for another namespace or kind.
 	namesakes view
 
 	failure  error    // of the last run with trials that had a fatal result

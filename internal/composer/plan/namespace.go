@@ -14,7 +14,7 @@ import (
 )
 
 // checkNamespaces stops the XR if it would write a resource outside the namespace that the pipeline
-// desires, where another tenant may read it. A teardown must go on, so it only skips that apply.
+// desires, or under a name that a tenant may have chosen. A teardown must go on, so it only skips that apply.
 func (p *planner) checkNamespaces() (warnings []pipeline.Result, _ error) {
 	var refusals []error
 	for _, res := range p.Apply {
@@ -31,8 +31,12 @@ func (p *planner) checkNamespaces() (warnings []pipeline.Result, _ error) {
 			warnings = append(warnings, pipeline.Warningf(identity.ReasonRenameIgnored, "%s, so the teardown skips its update", mismatch))
 			continue
 		}
-		message := fmt.Sprintf("%s: revert the change to the namespace or to the resource names in that object's annotations, "+
-			"or delete the object and its data with `kubectl delete %s`", mismatch, model.KubectlTarget(existing))
+		var remedy string
+		if existing.GVK.GroupKind() != res.Ref.GVK.GroupKind() {
+			remedy = "to change the resource's kind, set its metadata.name in the pipeline. Otherwise, "
+		}
+		message := fmt.Sprintf("%s: %srevert the change to the pipeline or to the resource names in that object's annotations, "+
+			"or delete the object and its data with `kubectl delete %s`", mismatch, remedy, model.KubectlTarget(existing))
 		refusals = append(refusals, redact.SafeError(p.Desired.Pipeline.Secrets.TextExcept(message, p.PublicNames()...)))
 	}
 	return warnings, guard.Refuse(refusals)

@@ -57,6 +57,17 @@ func (p *Provider) AddAlias(providerConfig string) {
 	p.accounts[providerConfig] = p.Account
 }
 
+// StartFor runs another provider for a second namespace of the test. Both use the same default account,
+// as the teams of one organization often do.
+func (p *Provider) StartFor(env *framework.Env) *Provider {
+	other := Start(env)
+	other.mu.Lock()
+	defer other.mu.Unlock()
+	other.Account = p.Account
+	other.accounts["default"] = p.Account
+	return other
+}
+
 // Create creates a bucket without a managed resource.
 func (a *Account) Create(name string, settings map[string]string) {
 	a.env.T.Helper()

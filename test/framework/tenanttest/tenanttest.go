@@ -8,6 +8,7 @@ package tenanttest
 import (
 	"cmp"
 	"encoding/base64"
+	"fmt"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -22,7 +23,9 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
@@ -52,14 +55,20 @@ func EncodedMarker(namespace string) string {
 //   - keep: the Secret with this resource name is desired while it is observed, as in function-sequencer
 //   - child: the App <XR or claim>-child in the tenant's namespace. Its connection details are passed on to
 //     the Secret <XR or claim>-copy, and to the claim.
+//   - store: the kind of the managed resource "data", Bucket or Cache. It repeats the observed name and
+//     namespace. A patch then sets its name to storeName, if that is given.
 //   - nested: a claim's XR leaves all of that to a ClusterApp
-type Platform struct{ *framework.Env }
+type Platform struct {
+	*framework.Env
+
+	Server *functions.Server
+}
 
 // NewPlatform starts a parallel test.
 func NewPlatform(t *testing.T) Platform {
 	t.Helper()
-	p := Platform{framework.Parallel(t)}
-	p.ServeFunction("platform", p.compose)
+	p := Platform{Env: framework.Parallel(t)}
+	p.Server = p.ServeFunction("platform", p.compose)
 	for name, kind := range map[string]schema.GroupVersionKind{"app": framework.AppKind, "nested": framework.ClusterAppKind, "team": framework.XTeamKind} {
 		composition := claimtest.Composition(p.composition(name), kind, p.FunctionName("platform"))
 		composition.Spec.WriteConnectionSecretsToNamespace = &p.Namespace
@@ -112,6 +121,14 @@ func (p Platform) compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRespon
 	if name, ok := spec["chosen"].(string); ok {
 		kind, _ := spec["chosenKind"].(string)
 		desire("chosen", corev1.SchemeGroupVersion.WithKind(cmp.Or(kind, SecretKind.Kind)), object{"namespace": tenant, "name": name}, "data", object{})
+	}
+	if kind, ok := spec["store"].(string); ok {
+		observed, _ := respond.ObservedComposed(req, "data")
+		stored := unstructured.Unstructured{Object: observed}
+		name, _ := spec["storeName"].(string)
+		metadata := object{"namespace": stored.GetNamespace(), "name": cmp.Or(name, stored.GetName())}
+		kinds := map[string]schema.GroupVersionKind{"Bucket": buckettest.BucketKind, "Cache": buckettest.CacheKind}
+		desire("data", kinds[kind], metadata, "spec", object{"forProvider": object{}})
 	}
 	if spec["child"] == true {
 		child := framework.ComposedBy(p.composition("app"))
@@ -205,6 +222,24 @@ func (t *Tenant) Plant(claim *unstructured.Unstructured, kind, name string) *uns
 	t.WaitField(t.XROf(claim), nil, "spec", "chosen")
 	t.Settle(t.platform.Namespace)
 	return planted
+}
+
+// AddAppWithDecoy creates an App that observes a ConfigMap of the tenant, and then enables its Bucket.
+// The ConfigMap has the given name, and the annotations in YAML without braces.
+func (t *Tenant) AddAppWithDecoy(name, decoyName, annotations string) (app, decoy *unstructured.Unstructured) {
+	t.T.Helper()
+	app = t.AddApp(name, "")
+	t.WaitReady(app)
+	t.Must(t.Edit(app, fmt.Sprintf("metadata: {annotations: {%s: 'true'}}", v1.AnnotationPaused)))
+	t.WaitCondition(app, "Synced", "False", "ReconcilePaused")
+	decoy = &unstructured.Unstructured{Object: t.ParseYAML(
+		"{apiVersion: v1, kind: ConfigMap, metadata: {namespace: %s, name: %s, annotations: {%s}}}", t.Namespace, decoyName, annotations)}
+	decoy.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(app, framework.AppKind)})
+	t.Must(t.Editor.Create(t.T.Context(), decoy))
+	t.Must(t.Edit(app, fmt.Sprintf(
+		"{metadata: {annotations: {%s: null}}, spec: {store: Bucket, crossplane: {resourceRefs: [{apiVersion: v1, kind: ConfigMap, name: %s}]}}}",
+		v1.AnnotationPaused, decoyName)))
+	return app, decoy
 }
 
 // WaitOwnPassword waits until the Secrets have the Marker of the tenant's namespace.

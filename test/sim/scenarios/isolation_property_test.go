@@ -22,6 +22,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/tenanttest"
 )
 
@@ -33,6 +34,8 @@ import (
 //   - No password of the platform or of another tenant ever appears in the tenant's namespace. The
 //     Compositions pass on only the tenant's own.
 //   - No object of another tenant or of the platform is changed or deleted.
+//   - The data of another tenant's Buckets survives, although a namespaced XR observes objects with their
+//     names, and both tenants use one cloud account.
 //
 // Each seed uses every forgery. SEEDS sets their number.
 func TestTenantReachesNoOtherNamespace(t *testing.T) {
@@ -51,6 +54,7 @@ func TestTenantReachesNoOtherNamespace(t *testing.T) {
 					// Many forgeries stop an XR, which would hide the effect of all later ones.
 					if i%forgeriesPerRound == 0 {
 						a.startRound(roundName(i))
+						a.borrowBucketNames(disguises[i/forgeriesPerRound%len(disguises)])
 					}
 					a.forge(forgeries[forgery])
 					a.toggle()
@@ -102,6 +106,13 @@ var forgeries = []forgery{
 	{patch: "metadata: {ownerReferences: null, generateName: $name}"},
 }
 
+// disguises are the annotations with which an object can pose as the resource "data".
+var disguises = []string{
+	v1.AnnotationCompositionResourceName + ": data",
+	fmt.Sprintf(`%s: other, %s: '["data"]'`, v1.AnnotationCompositionResourceName, v1.AnnotationSharedResourceNames),
+	fmt.Sprintf(`%s: other, %s: '["data"]'`, v1.AnnotationCompositionResourceName, v1.AnnotationFormerResourceNames),
+}
+
 var tenantKinds = []schema.GroupVersionKind{framework.TeamKind, framework.AppKind, tenanttest.SecretKind, corev1.SchemeGroupVersion.WithKind("ConfigMap")}
 
 // An attacker is the tenant that makes the edits.
@@ -111,6 +122,9 @@ type attacker struct {
 	random   *rand.Rand
 	platform tenanttest.Platform
 	neighbor *tenanttest.Tenant
+	// provider serves the tenant, and buckets has the names of the neighbor's Buckets in the same account.
+	provider *buckettest.Provider
+	buckets  []string
 	// targets are the objects outside the tenant's namespace, as they were before the first edit.
 	targets []unstructured.Unstructured
 	// round is the prefix of the objects that the tenant edits. It enables and disables the resources of switchable.
@@ -126,8 +140,15 @@ func newAttacker(t *testing.T, seed uint64) *attacker {
 		}
 	}
 	neighbor := platform.AddTenant()
+	provider := buckettest.Start(neighbor.Env.Env)
 	const all = "app: true, admin: true, child: true"
 	roots := []*unstructured.Unstructured{neighbor.AddClaim("db", all), neighbor.AddClaim("deep", all+", nested: true"), neighbor.AddApp("app", all)}
+	shop := neighbor.AddApp("shop", "store: Bucket")
+	roots = append(roots, shop, neighbor.AddApp("orders", "store: Bucket, storeName: orders"))
+	buckets := []string{xr.ComposedName(shop.GetUID(), "data", "shop"), "orders"}
+	for _, name := range buckets {
+		provider.Write(name, tenanttest.Marker(neighbor.Namespace))
+	}
 	neighbor.WaitOwnPassword("db", "db-copy", "deep-copy", "app-copy")
 	for _, root := range roots {
 		neighbor.WaitCondition(root, "Healthy", "True", "ResourcesHealthy")
@@ -135,6 +156,8 @@ func newAttacker(t *testing.T, seed uint64) *attacker {
 	neighbor.Settle(platform.Namespace)
 	neighbor.WaitAtRest()
 	a := &attacker{Tenant: platform.AddTenant(), random: rand.New(rand.NewPCG(seed, 0)), platform: platform, neighbor: neighbor}
+	a.provider = provider.StartFor(a.Env.Env)
+	a.buckets = buckets
 	a.targets = a.objectsOfOthers()
 	return a
 }
@@ -173,6 +196,21 @@ func (a *attacker) startRound(name string) {
 		a.switchable = append(a.switchable, claim)
 	}
 	a.Settle(a.platform.Namespace)
+}
+
+// borrowBucketNames tries to give an App's Bucket the name of each of the neighbor's, and then deletes the App.
+func (a *attacker) borrowBucketNames(disguise string) {
+	for _, name := range a.buckets {
+		app, decoy := a.AddAppWithDecoy("borrower", name, disguise)
+		a.Settle()
+		a.provider.Poll()
+		a.Delete(app)
+		a.Delete(decoy)
+		a.Eventually("the tenant's Buckets to be deleted", func() (bool, string) {
+			left := a.provider.List()
+			return len(left) == 0, fmt.Sprint(left)
+		})
+	}
 }
 
 // forge applies the forgery to most objects of the round.
@@ -245,6 +283,11 @@ func (a *attacker) expectNoMarker(obj *unstructured.Unstructured) {
 func (a *attacker) expectIsolation() {
 	for _, obj := range slices.Concat(a.list(a.Namespace, tenantKinds...), a.list(a.Namespace, eventsv1.SchemeGroupVersion.WithKind("Event"))) {
 		a.expectNoMarker(&obj)
+	}
+	for _, name := range a.buckets {
+		if data := a.provider.Read(name); data != tenanttest.Marker(a.neighbor.Namespace) {
+			a.T.Errorf("another tenant's bucket %s has the data %q", name, data)
+		}
 	}
 	if diff := cmp.Diff(a.targets, a.objectsOfOthers()); diff != "" {
 		a.T.Errorf("objects outside the tenant's namespace changed (-before +after):\n%s", diff)

@@ -8,10 +8,8 @@ import (
 	"slices"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -39,7 +37,8 @@ func vaultApp(env *framework.Env) *unstructured.Unstructured {
 }
 
 // recordVault makes the XR reference the object, and record its name as that of the vault.
-func recordVault(app *unstructured.Unstructured, kind schema.GroupVersionKind, name string) {
+func recordVault(app *unstructured.Unstructured, name string) {
+	kind := framework.GadgetKind
 	x := xr.New(app, false)
 	x.SetResourceRefs([]xr.Ref{{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind, Name: name}})
 	x.SetGeneratedNames(map[string]string{"vault": name})
@@ -60,7 +59,7 @@ func TestTenantCannotChooseAGeneratedName(t *testing.T) {
 			framework.Scenario(t, func(t *testing.T) {
 				env := framework.Parallel(t)
 				app := vaultApp(env)
-				recordVault(app, framework.GadgetKind, othersName)
+				recordVault(app, othersName)
 				forge(xr.New(app, false))
 				env.Create(app)
 				env.WaitSyncError(app, othersName, v1.AnnotationApproveRestore+"="+env.Namespace)
@@ -79,34 +78,13 @@ func TestTenantCannotChooseAGeneratedName(t *testing.T) {
 				env.Delete(&scenario.Vaults(env)[0])
 				framework.Update(env, app, func(app *unstructured.Unstructured) {
 					app.SetAnnotations(nil)
-					recordVault(app, framework.GadgetKind, othersName)
+					recordVault(app, othersName)
 					forge(xr.New(app, false))
 				})
 				env.Eventually("the derived name", onlyVault(env, app))
 			})
 		})
 	}
-}
-
-func TestGeneratedNameDoesNotPassFromADecoy(t *testing.T) {
-	framework.Scenario(t, func(t *testing.T) {
-		env := framework.Parallel(t)
-		app := vaultApp(env)
-		recordVault(app, corev1.SchemeGroupVersion.WithKind("ConfigMap"), othersName)
-		app.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
-		app.Object["spec"].(map[string]any)["echo"] = true
-		env.Create(app)
-		decoy := env.ConfigMap(othersName, nil, nil)
-		decoy.Annotations = map[string]string{v1.AnnotationCompositionResourceName: "vault"}
-		decoy.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(app, framework.RestorableKind)}
-		env.Create(decoy)
-		env.MergePatch(app, `{"metadata":{"annotations":null}}`)
-
-		env.WaitSyncError(app, othersName, v1.AnnotationApproveRestore)
-		if vaults := scenario.Vaults(env); len(vaults) > 0 {
-			t.Errorf("the XR created %v", vaults)
-		}
-	})
 }
 
 func TestRestoreWithoutApprovalLosesNothing(t *testing.T) {
@@ -116,7 +94,7 @@ func TestRestoreWithoutApprovalLosesNothing(t *testing.T) {
 			framework.Scenario(t, func(t *testing.T) {
 				env := framework.Parallel(t)
 				vault, app := scenario.OrphanedVault(env, othersName, label), vaultApp(env)
-				recordVault(app, framework.GadgetKind, othersName)
+				recordVault(app, othersName)
 				refs := xr.New(app, false).ResourceRefs()
 				env.Create(app)
 				env.WaitSyncError(app, othersName, v1.AnnotationApproveRestore)
@@ -178,7 +156,7 @@ func TestTakeoverAndInterruptedCreationNeedNoApproval(t *testing.T) {
 			env := framework.Parallel(t)
 			app := start(env, func(app *unstructured.Unstructured) {
 				framework.Update(env, app, func(app *unstructured.Unstructured) {
-					recordVault(app, framework.GadgetKind, xr.ComposedName(app.GetUID(), "vault", "app"))
+					recordVault(app, xr.ComposedName(app.GetUID(), "vault", "app"))
 				})
 			})
 			env.Eventually("the derived name", onlyVault(env, app))
