@@ -58,7 +58,9 @@ func (n *Naming) borrowsName(name string, resource *fnv1.Resource, o *model.Obse
 	if n.state.Scope != v1.ScopeNamespaced && fields.GetNamespace() != "" && fields.GetNamespace() != o.Ref.Namespace {
 		return true
 	}
-	if isKindOf(o, resource) || Derives(n.state, name, o.Ref.Name) {
+	// Only the Composition can vouch for a former name. A tenant could search for one with any hash.
+	derivedBeforeMove := func(from string) bool { return n.movesTo(from, name) && Derives(n.state, from, o.Ref.Name) }
+	if isKindOf(o, resource) || Derives(n.state, name, o.Ref.Name) || slices.ContainsFunc(o.Former, derivedBeforeMove) {
 		return false
 	}
 	// After a change of kind, the name belongs to the new object.
@@ -66,6 +68,8 @@ func (n *Naming) borrowsName(name string, resource *fnv1.Resource, o *model.Obse
 		return own.Ref.Name == o.Ref.Name && HasName(own, name) && isKindOf(own, resource)
 	})
 }
+
+func (n *Naming) movesTo(from, to string) bool { return slices.Contains(n.mover.moves.Chain(from), to) }
 
 // dropContested removes a namespaced object from the view if an object outside its namespace has the
 // same resource name. The pipeline then names the namespace before it observes either of them.
@@ -146,7 +150,7 @@ func (n *Naming) unrecorded(desired *fnv1.State) view {
 			continue
 		}
 		isRecorded := func(as string) bool { return records.Has(xr.NamespaceRecord(as, o.Ref.Namespace)) }
-		wasMoved := func(from string) bool { return isRecorded(from) && slices.Contains(n.mover.moves.Chain(from), name) }
+		wasMoved := func(from string) bool { return isRecorded(from) && n.movesTo(from, name) }
 		if !isRecorded(name) && !slices.ContainsFunc(o.Former, wasMoved) {
 			found[name] = o
 		}

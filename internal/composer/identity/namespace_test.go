@@ -79,6 +79,7 @@ func TestObjectLendsItsNameOnlyToItsOwnKind(t *testing.T) {
 	t.Parallel()
 	type existing struct{ kind, name, resource, shared string }
 	derived := xr.ComposedName("uid", "db", "shop")
+	moved := xr.ComposedName("uid", "former", "shop")
 	foreign := xr.ComposedName("other", "db", "shop")
 	for name, tc := range map[string]struct {
 		objects   []existing
@@ -87,11 +88,13 @@ func TestObjectLendsItsNameOnlyToItsOwnKind(t *testing.T) {
 		impostor  bool
 		runs      int
 	}{
+		"ForgedMove":            {objects: []existing{{"Cache", moved, "db", ""}}, impostor: true, runs: 2},
 		"PlainName":             {objects: []existing{{"ConfigMap", "orders", "db", ""}}, impostor: true, runs: 2},
 		"NameOfAnotherXR":       {objects: []existing{{"ConfigMap", foreign, "db", ""}}, impostor: true, runs: 2},
 		"SharedName":            {objects: []existing{{"ConfigMap", foreign, "other", `["db"]`}}, impostor: true, runs: 2},
 		"NameOfAnotherResource": {objects: []existing{{"ConfigMap", "logs", "db", ""}, {"Bucket", "logs", "logs", ""}}, impostor: true, runs: 3},
 
+		"GeneratedBeforeAMove":      {objects: []existing{{"Cache", moved, "db", ""}}, moves: xr.Moves{"former": "db"}, runs: 1},
 		"Takeover":                  {objects: []existing{{"Bucket", "shop-x7k2p", "db", ""}}, runs: 1},
 		"Restore":                   {objects: []existing{{"Bucket", foreign, "db", ""}}, runs: 1},
 		"DeclaredMove":              {objects: []existing{{"Bucket", foreign, "old", ""}}, moves: xr.Moves{"old": "db"}, runs: 1},
@@ -106,6 +109,9 @@ func TestObjectLendsItsNameOnlyToItsOwnKind(t *testing.T) {
 			for _, e := range append(tc.objects, existing{"Deployment", "web", "pods", ""}, existing{"Service", "web", "service", ""}) {
 				obj := &unstructured.Unstructured{Object: object{"apiVersion": "v1", "kind": e.kind, "metadata": object{"namespace": "tenant", "name": e.name}}}
 				obj.SetAnnotations(map[string]string{v1.AnnotationCompositionResourceName: e.resource, v1.AnnotationSharedResourceNames: e.shared})
+				if e.name == moved {
+					must(t, unstructured.SetNestedField(obj.Object, `["former"]`, "metadata", "annotations", v1.AnnotationFormerResourceNames))
+				}
 				readable, err := structpb.NewStruct(obj.Object)
 				must(t, err)
 				state.Composed = append(state.Composed, &model.Observation{Name: e.resource, Ref: model.ReferenceTo(obj), Object: obj, Converted: readable})

@@ -33,7 +33,7 @@ func (p *planner) checkNamespaces() (warnings []pipeline.Result, _ error) {
 		}
 		var remedy string
 		if existing.GVK.GroupKind() != res.Ref.GVK.GroupKind() {
-			remedy = "to change the resource's kind, set its metadata.name in the pipeline. Otherwise, "
+			remedy = "if you changed the resource's kind, make the pipeline set its metadata.name to that object's name. Otherwise, "
 		}
 		message := fmt.Sprintf("%s: %srevert the change to the pipeline or to the resource names in that object's annotations, "+
 			"or delete the object and its data with `kubectl delete %s`", mismatch, remedy, model.KubectlTarget(existing))
