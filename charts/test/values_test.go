@@ -67,7 +67,7 @@ extraEnvVarsCrossplane: {GOMEMLIMIT: 1GiB, A.B: 2000000}`, map[string]string{
 			operator + "{..containerPort}":              "9090 8081 8443",
 			operator + "{..args[2]} {..args[-1]}":       "--metrics-bind-address=:9090 --metrics-secure=false",
 			"Service/crosswatch-metrics {..port}":       "9090",
-			"NetworkPolicy/crosswatch {..port}{..from}": "9090 8081 8443",
+			"NetworkPolicy/crosswatch {..port}{..from}": "9090 8443",
 		}},
 		"monitoring over HTTP": {`
 metrics: {enabled: true}

@@ -1,5 +1,5 @@
-# Restricts ingress to the operator. The health probe port is open to all sources because kubelet
-# addresses are not known in advance. It exposes only health status.
+# Restricts ingress to the operator. The health probe port needs no rule, because Kubernetes admits
+# traffic from a pod's own node. A rule would let any pod fill the operator's memory with requests.
 #
 # Egress is not restricted. The operator must reach the API server, DNS, functions and
 # package registries, and a portable policy cannot select their addresses.
@@ -23,9 +23,6 @@ spec:
           metrics: enabled
     ports:
     - port: 8443
-      protocol: TCP
-  - ports:
-    - port: 8081
       protocol: TCP
   # A portable policy cannot select the API server, so the webhook port is open to all sources. Any
   # client that reaches it can learn which XRs depend on an object.

@@ -1,4 +1,4 @@
-# Restricts ingress to the RBAC manager to metrics and health probes. See network_policy.yaml.
+# Restricts ingress to the RBAC manager to metrics. See network_policy.yaml.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -19,7 +19,4 @@ spec:
           metrics: enabled
     ports:
     - port: 8443
-      protocol: TCP
-  - ports:
-    - port: 8081
       protocol: TCP

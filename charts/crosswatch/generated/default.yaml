@@ -1788,9 +1788,6 @@ spec:
     - port: 8443
       protocol: TCP
   - ports:
-    - port: 8081
-      protocol: TCP
-  - ports:
     - port: 9443
       protocol: TCP
   podSelector:
@@ -1814,9 +1811,6 @@ spec:
           metrics: enabled
     ports:
     - port: 8443
-      protocol: TCP
-  - ports:
-    - port: 8081
       protocol: TCP
   podSelector:
     matchLabels:

@@ -1919,9 +1919,6 @@ spec:
     - port: 8443
       protocol: TCP
   - ports:
-    - port: 8081
-      protocol: TCP
-  - ports:
     - port: 9443
       protocol: TCP
   - ports:
@@ -1948,9 +1945,6 @@ spec:
           metrics: enabled
     ports:
     - port: 8443
-      protocol: TCP
-  - ports:
-    - port: 8081
       protocol: TCP
   podSelector:
     matchLabels:

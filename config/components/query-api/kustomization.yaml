@@ -25,7 +25,8 @@ patches:
     - op: add
       path: /spec/template/spec/containers/0/ports/-
       value: {name: query, containerPort: 9444}
-# A portable policy cannot select the API server. The port authenticates every request.
+# A portable policy cannot select the API server, so the port is open to all sources. To restrict
+# it, see docs/operate/security.md.
 - target:
     kind: NetworkPolicy
     name: crosswatch

@@ -7,6 +7,7 @@ package install
 
 import (
 	"flag"
+	"fmt"
 	"io"
 	"reflect"
 	"slices"
@@ -198,6 +199,17 @@ func TestWebhookServicesSelectOperatorPods(t *testing.T) {
 		i := slices.IndexFunc(pod.Spec.Containers[0].Ports, func(p corev1.ContainerPort) bool { return p.Name == service.Spec.Ports[0].TargetPort.String() })
 		if i < 0 || pod.Spec.Containers[0].Ports[i].ContainerPort != 9443 || service.Spec.Ports[0].Port != 443 {
 			t.Errorf("Service %q maps port %d to %q", name, service.Spec.Ports[0].Port, service.Spec.Ports[0].TargetPort.String())
+		}
+	}
+}
+
+// Unfinished requests to this port use the operator's memory, and the kubelet needs no rule.
+func TestNoNetworkPolicyOpensTheProbePort(t *testing.T) {
+	for _, dir := range []string{"default", "overlays/ha", "overlays/sharded"} {
+		for _, object := range render(t, dir) {
+			if object.GetKind() == "NetworkPolicy" && strings.Contains(fmt.Sprint(object.Object["spec"]), "8081") {
+				t.Errorf("config/%s: NetworkPolicy %q opens port 8081", dir, object.GetName())
+			}
 		}
 	}
 }
