@@ -349,6 +349,7 @@ func (r *rollback) checkVersion() error {
 
 func (r *rollback) handbackOptions() handback.Options {
 	return handback.Options{
+		Namespace:         r.namespace,
 		Ignore:            r.Ignore,
 		FunctionsByDigest: r.target.flag("enable-pipeline-oci-references", false),
 		DeletionPolicies:  r.target.flag("enable-function-controlled-deletion", false),

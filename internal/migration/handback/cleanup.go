@@ -99,13 +99,14 @@ func (in *inspection) sweeps() (all []sweep) {
 	for _, resource := range slices.Concat(packages, operations) {
 		all = append(all, sweep{resource: resource, edit: removeProgress, subresources: status})
 	}
+	// A tenant can put these labels on an object that cannot be decoded, which would fail the list.
+	own := func(labels string) metav1.ListOptions {
+		return metav1.ListOptions{LabelSelector: labels, FieldSelector: "metadata.namespace=" + in.Namespace}
+	}
 	// The certificates of functions keep their label, by which the caller deletes them before they expire.
 	return append(all,
-		sweep{secrets, metav1.ListOptions{LabelSelector: labelIssued + ",pkg.crossplane.io/provider"}, removing("metadata", "labels", labelIssued), nil},
-		sweep{
-			schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "deployments"},
-			metav1.ListOptions{LabelSelector: "pkg.crossplane.io/revision"}, removing("metadata", "annotations", annotationPodTemplate), nil,
-		})
+		sweep{secrets, own(labelIssued + ",pkg.crossplane.io/provider"), removing("metadata", "labels", labelIssued), nil},
+		sweep{deployments, own("pkg.crossplane.io/revision"), removing("metadata", "annotations", annotationPodTemplate), nil})
 }
 
 func removing(field ...string) func(*unstructured.Unstructured) {

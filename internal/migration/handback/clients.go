@@ -36,6 +36,7 @@ const (
 
 var (
 	secrets            = corev1.SchemeGroupVersion.WithResource("secrets")
+	deployments        = schema.GroupVersionResource{Group: "apps", Version: "v1", Resource: "deployments"}
 	definitions        = v1.GroupVersion.WithResource("compositeresourcedefinitions")
 	compositions       = v1.GroupVersion.WithResource("compositions")
 	rolloutPolicies    = v1alpha1.GroupVersion.WithResource("rolloutpolicies")

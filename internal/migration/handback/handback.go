@@ -28,6 +28,8 @@ import (
 
 // Options describe the Crossplane that takes over.
 type Options struct {
+	// Namespace is the operator's namespace. Cleanup requires it.
+	Namespace string
 	// FunctionsByDigest is true if Crossplane runs with --enable-pipeline-oci-references.
 	FunctionsByDigest bool
 	// DeletionPolicies is true if Crossplane runs with --enable-function-controlled-deletion.

@@ -55,7 +55,7 @@ func fakeClients(t *testing.T, list string) (Clients, *dynamicfake.FakeDynamicCl
 	listKinds := map[schema.GroupVersionResource]string{}
 	others := []schema.GroupVersionResource{
 		apps, secrets, definitions, compositions, rolloutPolicies, v1.GroupVersion.WithResource("compositionrevisions"),
-		{Group: "apps", Version: "v1", Resource: "deployments"},
+		deployments, apps.GroupVersion().WithResource("appclaims"),
 	}
 	for _, resource := range slices.Concat(packages, operations, others) {
 		listKinds[resource] = resource.Resource + "List"
@@ -102,6 +102,35 @@ func TestCleanupSkipsOnlyAStatusThatTheSchemaRejects(t *testing.T) {
 		if err := Cleanup(t.Context(), clients, Options{}); (err == nil) != apierrors.IsInvalid(failure) {
 			t.Errorf("got the error %v after the response %v", err, failure)
 		}
+	}
+}
+
+func TestUndecodableObjectOfATenantDoesNotFailTheCleanup(t *testing.T) {
+	t.Parallel()
+	platform := strings.Replace(packagedPlatform, "scope: Cluster", "scope: LegacyCluster, claimNames: {kind: AppClaim, plural: appclaims}", 1)
+	clients, api := fakeClients(t, platform+`
+- {apiVersion: example.org/v1, kind: AppClaim, metadata: {namespace: tenant, name: books}, spec: {writeConnectionSecretToRef: {name: deep}}}
+- {apiVersion: v1, kind: Secret, metadata: {namespace: system, name: tls, labels: {crosswatch.io/issued: "true", pkg.crossplane.io/provider: sql}}}`)
+	failOutsideSystem := func(action clienttesting.Action) (bool, runtime.Object, error) {
+		namespace := action.GetNamespace()
+		if list, ok := action.(clienttesting.ListAction); ok && namespace == "" {
+			namespace, _ = list.GetListRestrictions().Fields.RequiresExactMatch("metadata.namespace")
+		}
+		return namespace != "system", nil, errors.New("exceeded max depth")
+	}
+	api.PrependReactor("*", "secrets", failOutsideSystem)
+	api.PrependReactor("*", "deployments", failOutsideSystem)
+
+	if err := Cleanup(t.Context(), clients, Options{Namespace: "system"}); err != nil {
+		t.Fatal(err)
+	}
+	certificate, err := api.Resource(secrets).Namespace("system").Get(t.Context(), "tls", metav1.GetOptions{})
+	if err != nil || certificate.GetLabels()[labelIssued] != "" {
+		t.Errorf("got %v and the error %v, want the provider's certificate without the label %s", certificate, err, labelIssued)
+	}
+	plan, err := Inspect(t.Context(), clients, Options{})
+	if !slices.ContainsFunc(plan.Blockers(), func(f Finding) bool { return f.Object == "Secret tenant/deep" }) {
+		t.Errorf("got %v and the error %v, want a blocker that names the claim's Secret", plan.Findings, err)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -70,21 +71,22 @@ func (in *inspection) run(ctx context.Context) error {
 	if err := in.load(ctx); err != nil {
 		return err
 	}
-	var claims []object
 	for i := range in.xrds {
 		in.checkDefinition(&in.xrds[i])
-		composites, found, err := in.instances(ctx, &in.xrds[i])
+		composites, claims, err := in.instances(ctx, &in.xrds[i])
 		if err != nil {
 			return err
 		}
 		for _, c := range composites {
 			in.checkComposite(ctx, c)
 		}
-		claims = append(claims, found...)
+		for _, claim := range claims {
+			in.checkRetainedKeys(ctx, claim)
+		}
 	}
 	in.checkCompositions()
 	in.checkPolicies()
-	return errors.Join(in.checkRetainedKeys(ctx, claims), in.checkOperations(ctx))
+	return in.checkOperations(ctx)
 }
 
 func (in *inspection) load(ctx context.Context) error {
@@ -211,23 +213,26 @@ func (in *inspection) checkSynced(c composite) {
 	}
 }
 
-func (in *inspection) checkRetainedKeys(ctx context.Context, claims []object) error {
-	if len(claims) == 0 {
-		return nil
+// checkRetainedKeys reads the Secret by name, because one undecodable Secret would fail a list.
+func (in *inspection) checkRetainedKeys(ctx context.Context, claim object) {
+	name, _, _ := unstructured.NestedString(claim.Object, "spec", "writeConnectionSecretToRef", "name")
+	if name == "" {
+		return
 	}
-	all, err := in.list(ctx, secrets, metav1.ListOptions{FieldSelector: "type=" + xr.SecretTypeConnection})
-	for _, secret := range all {
-		data, _ := secret.Object["data"].(fields)
-		keys := slices.DeleteFunc(strings.Split(secret.GetAnnotations()[v1.AnnotationRetainedKeys], ","), func(key string) bool { return data[key] == nil })
-		if len(keys) == 0 {
-			continue
-		}
-		// Copying the keys to the XR's Secret would pass values that a tenant can write to the pipeline.
-		if i := slices.IndexFunc(claims, func(claim object) bool { return metav1.IsControlledBy(secret, claim) }); i >= 0 {
-			in.add(claims[i].severity(), "RetainedKeys", secret.String(),
-				fmt.Sprintf("Crossplane would erase the keys %q, because the XR of %s no longer publishes them.", keys, claims[i]),
-				"Make the pipeline publish them again, or save their values elsewhere and remove them from this Secret.")
-		}
+	id := "Secret " + claim.GetNamespace() + "/" + name
+	secret, err := in.Dynamic.Resource(secrets).Namespace(claim.GetNamespace()).Get(ctx, name, metav1.GetOptions{})
+	if err != nil && !apierrors.IsNotFound(err) {
+		in.add(claim.severity(), "RetainedKeys", id, fmt.Sprintf("Cannot read the connection Secret of %s: %v.", claim, err), "Resolve the error.")
 	}
-	return err
+	if err != nil || !metav1.IsControlledBy(secret, claim) {
+		return
+	}
+	data, _ := secret.Object["data"].(fields)
+	keys := slices.DeleteFunc(strings.Split(secret.GetAnnotations()[v1.AnnotationRetainedKeys], ","), func(key string) bool { return data[key] == nil })
+	// Copying the keys to the XR's Secret would pass values that a tenant can write to the pipeline.
+	if len(keys) > 0 {
+		in.add(claim.severity(), "RetainedKeys", id,
+			fmt.Sprintf("Crossplane would erase the keys %q, because the XR of %s no longer publishes them.", keys, claim),
+			"Make the pipeline publish them again, or save their values elsewhere and remove them from this Secret.")
+	}
 }

@@ -301,7 +301,8 @@ func (s *takeover) checkSecondTakeover(before map[string]any) {
 	s.cluster.kubectl("annotate", "-n", crossplaneNamespace, "deployments", providers, "--overwrite", "crosswatch.io/pod-template=managed")
 	clients, err := handback.NewClients(s.cluster.plane.AdminConfig())
 	s.Must(err)
-	s.checkCrossplaneCanApplyStatusAfter(func() { s.Must(handback.Cleanup(s.T.Context(), clients, handback.Options{})) })
+	options := handback.Options{Namespace: crossplaneNamespace}
+	s.checkCrossplaneCanApplyStatusAfter(func() { s.Must(handback.Cleanup(s.T.Context(), clients, options)) })
 	s.start("third-marker")
 	if diff := cmp.Diff(before, s.snapshot()); diff != "" {
 		s.T.Errorf("the second takeover changed objects (-before +after):\n%s", diff)

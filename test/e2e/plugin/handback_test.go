@@ -39,7 +39,7 @@ func TestSecondTakeoverAfterAnAbortChangesNothing(t *testing.T) {
 		framework.Must(t, err)
 		plan.Print(t.Output())
 		framework.Must(t, plan.Apply(t.Context()))
-		framework.Must(t, handback.Cleanup(t.Context(), clients, handback.Options{}))
+		framework.Must(t, handback.Cleanup(t.Context(), clients, handback.Options{Namespace: "crossplane-system"}))
 	}
 	left := c.output("get", "-A", "rolloutpolicies,databases,xdatabases", "-o=yaml")
 	for _, word := range []string{"checksum", "Healthy", "stableRevision", "crosswatch.io/rollout"} {
