@@ -21,6 +21,7 @@ spec:
           metadata:
             annotations:
               gotemplating.fn.crossplane.io/composition-resource-name: bucket
+              # A LogStore is cluster-scoped. For a namespaced XR or a claim, add the namespace.
               crossplane.io/external-name: {{ quote $xr.metadata.name }}
           spec:
             forProvider:

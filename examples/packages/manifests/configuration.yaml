@@ -62,6 +62,13 @@ spec:
       - name: bucket
         base: {apiVersion: storage.example.org/v1, kind: Bucket}
         patches:
+        # The namespace keeps the buckets of two teams apart.
+        - type: CombineFromComposite
+          combine:
+            variables: [{fromFieldPath: spec.claimRef.namespace}, {fromFieldPath: spec.claimRef.name}]
+            strategy: string
+            string: {fmt: "%s.%s"}
+          toFieldPath: metadata.annotations[crossplane.io/external-name]
         - fromFieldPath: spec.team
           toFieldPath: spec.forProvider.description
           transforms: [{type: string, string: {fmt: "%v on platform ${VERSION}"}}]

@@ -119,6 +119,7 @@ func revertDuringASoakAndAHalt(env *gitopsEnv) {
 func deletePlatformDuringAHalt(env *gitopsEnv) {
 	production := env.unchanged("prod/data")
 	env.edit(compositionFile, `- name: data`, "- name: dtaa")
+	env.edit(compositionFile, `-data"`, `-dtaa"`)
 	env.releaseTier("archive")
 	env.waitPhase(v1alpha1.RolloutHalted)
 	env.deleteApplication("platform")

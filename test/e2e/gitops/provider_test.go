@@ -55,12 +55,16 @@ func (env *gitopsEnv) managed() map[string]*unstructured.Unstructured {
 	return all
 }
 
+func (env *gitopsEnv) directoryOf(mr *unstructured.Unstructured) string {
+	return filepath.Join(env.cloud, mr.GetAnnotations()[bucket.AnnotationExternalName])
+}
+
 // writeData stores the UID of each Bucket in its bucket. It does not wait, so it fails if Argo CD
 // reported the tenants as healthy too early.
 func (env *gitopsEnv) writeData() {
 	env.T.Helper()
 	for key, mr := range env.managed() {
-		env.buckets[key] = filepath.Join(env.cloud, mr.GetName())
+		env.buckets[key] = env.directoryOf(mr)
 		env.Must(os.WriteFile(filepath.Join(env.buckets[key], "data"), []byte(mr.GetUID()), 0o600))
 	}
 	if len(env.buckets) != 4 {

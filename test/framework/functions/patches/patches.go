@@ -26,12 +26,24 @@ type Resource struct {
 
 // Patch copies one field. It is skipped if the source field is absent.
 type Patch struct {
-	// Type is FromCompositeFieldPath, which is the default, or ToCompositeFieldPath: from the
-	// resource as it was observed to the XR's status.
+	// Type is FromCompositeFieldPath, which is the default, CombineFromComposite, or
+	// ToCompositeFieldPath: from the resource as it was observed to the XR's status.
 	Type          string      `json:"type"`
 	FromFieldPath string      `json:"fromFieldPath"`
 	ToFieldPath   string      `json:"toFieldPath"`
 	Transforms    []Transform `json:"transforms"`
+	Combine       *Combine    `json:"combine"`
+}
+
+// Combine formats several fields as one string.
+type Combine struct {
+	Variables []struct {
+		FromFieldPath string `json:"fromFieldPath"`
+	} `json:"variables"`
+	Strategy string `json:"strategy"` // always string
+	String   struct {
+		Fmt string `json:"fmt"`
+	} `json:"string"`
 }
 
 // Transform converts a value with a map lookup or a format string.
@@ -70,8 +82,23 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	return rsp, nil
 }
 
+func (p Patch) source(from map[string]any) (any, bool) {
+	if p.Combine == nil {
+		return get(from, p.FromFieldPath)
+	}
+	values := make([]any, len(p.Combine.Variables))
+	for i, v := range p.Combine.Variables {
+		value, ok := get(from, v.FromFieldPath)
+		if !ok {
+			return nil, false
+		}
+		values[i] = value
+	}
+	return fmt.Sprintf(p.Combine.String.Fmt, values...), true
+}
+
 func (p Patch) apply(from, to map[string]any) error {
-	value, ok := get(from, p.FromFieldPath)
+	value, ok := p.source(from)
 	if !ok {
 		return nil
 	}
