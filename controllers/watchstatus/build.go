@@ -16,6 +16,15 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+)
+
+// Limits, in bytes of JSON, for strings that come from functions or the API server. They keep an
+// object under 100 KiB. A valid kind has at most 63 characters and is never truncated.
+const (
+	maxAPIVersion = 80
+	maxKind       = 63
+	maxMessage    = 320
 )
 
 // Limits on status.kinds and status.sharedWatches, which bound the size of an object.
@@ -139,8 +148,8 @@ func kindsOf(all []xrdState) []dependency.KindStats {
 func kindStatus(k dependency.KindStats, w *watch.Info) v1alpha1.KindStatus {
 	apiVersion, kind := k.GVK.ToAPIVersionAndKind()
 	status := v1alpha1.KindStatus{
-		APIVersion: truncate(apiVersion, maxAPIVersion),
-		Kind:       truncate(kind, maxKind),
+		APIVersion: event.Truncate(apiVersion, maxAPIVersion),
+		Kind:       event.Truncate(kind, maxKind),
 		References: int64(k.References),
 		Dependents: int64(k.Dependents),
 	}
@@ -148,7 +157,7 @@ func kindStatus(k dependency.KindStats, w *watch.Info) v1alpha1.KindStatus {
 		status.Watch = w.State
 		status.Store = string(w.Store)
 		status.Objects = int64(w.Objects)
-		status.Message = truncate(w.Message, maxMessage)
+		status.Message = event.Truncate(w.Message, maxMessage)
 	}
 	return status
 }
@@ -163,12 +172,12 @@ func sharedWatches(watches []watch.Info) []v1alpha1.SharedWatch {
 	for _, w := range listed {
 		apiVersion, kind := w.GVK.ToAPIVersionAndKind()
 		shared = append(shared, v1alpha1.SharedWatch{
-			APIVersion:  truncate(apiVersion, maxAPIVersion),
-			Kind:        truncate(kind, maxKind),
+			APIVersion:  event.Truncate(apiVersion, maxAPIVersion),
+			Kind:        event.Truncate(kind, maxKind),
 			State:       w.State,
 			Objects:     int64(w.Objects),
 			Controllers: int64(w.Controllers),
-			Message:     truncate(w.Message, maxMessage),
+			Message:     event.Truncate(w.Message, maxMessage),
 		})
 	}
 	return shared

@@ -12,6 +12,7 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 )
 
@@ -63,7 +64,7 @@ func addShards(total *v1alpha1.DependencyWatchStatusStatus, t shard.Topology, pu
 	if len(missing) == 0 {
 		return
 	}
-	message := truncate(fmt.Sprintf("the totals omit %s: not running, or no status published yet", shard.Join(missing)), maxMessage)
+	message := event.Truncate(fmt.Sprintf("the totals omit %s: not running, or no status published yet", shard.Join(missing)), maxMessage)
 	for i, c := range total.Conditions {
 		// A missing shard must not hide the failed watches of another.
 		if c.Type == commonv1.TypeConverged || c.Status == corev1.ConditionTrue {

@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 )
 
 // xrdState describes one XRD and its XR controller.
@@ -55,7 +56,7 @@ func (s *xrdState) countXRs(c controller) {
 func (s xrdState) isConverged() bool { return s.Synced && s.Settled >= s.Known }
 
 func (s xrdState) notEstablished() string {
-	return truncate(fmt.Sprintf("XRD %q is not established: %s", s.XRD, s.DownReason), maxMessage)
+	return event.Truncate(fmt.Sprintf("XRD %q is not established: %s", s.XRD, s.DownReason), maxMessage)
 }
 
 // controller is the part of engine.Controller that this package uses.

@@ -11,7 +11,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 )
 
 // maxCause limits a function's error message, in bytes, because it appears in an XR condition.
@@ -107,13 +107,13 @@ var (
 // stable removes the parts of a message that vary between attempts, and truncates it. Either
 // can split a secret value, so the message must already be redacted.
 func stable(message string) string {
-	message = strings.ToValidUTF8(strings.TrimSpace(message), "\uFFFD")
+	message = strings.TrimSpace(message)
 	message = localSocket.ReplaceAllString(message, "")
 	message = pointer.ReplaceAllString(message, "0x…")
 	if message == "" {
 		return noReason
 	}
-	return pipeline.Truncate(message, maxCause)
+	return event.Truncate(message, maxCause)
 }
 
 const (

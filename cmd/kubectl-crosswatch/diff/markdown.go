@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 )
 
 // Limits in bytes. GitHub rejects a comment of more than 65,536 characters. The blocks that are not
@@ -81,10 +82,7 @@ func codeBlock(language, text string, limit int) string {
 	fence := "```"
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	for i, line := range lines {
-		line = cli.SingleLine(line)
-		if len(line) > maxLine {
-			line = strings.ToValidUTF8(line[:maxLine], "") + "..."
-		}
+		line = event.Truncate(cli.SingleLine(line), maxLine)
 		if body.Len()+len(line) > limit {
 			fmt.Fprintf(&body, "and %d more lines (-o yaml lists all)\n", len(lines)-i)
 			break

@@ -5,7 +5,8 @@ package pipeline
 
 import (
 	"strconv"
-	"strings"
+
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 )
 
 // maxQuoted limits the length of a function-provided name in a message, in bytes.
@@ -13,13 +14,5 @@ const maxQuoted = 100
 
 // quote truncates and quotes an untrusted name.
 func quote(name string) string {
-	return strconv.Quote(Truncate(name, maxQuoted))
-}
-
-// Truncate cuts text that exceeds limit bytes at a rune boundary, and appends an ellipsis.
-func Truncate(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	return strings.ToValidUTF8(text[:limit], "") + "…"
+	return strconv.Quote(event.Truncate(name, maxQuoted))
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"strings"
+	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/runtime"
 )
@@ -28,13 +29,35 @@ func Record(r Recorder, regarding runtime.Object, eventType, reason, action, not
 	r.Eventf(regarding, nil, eventType, reason, fmt.Sprintf("%s-%08x", action, h.Sum32()), "%s", Truncate(note, maxNote))
 }
 
-// Truncate shortens text to at most limit bytes, at a rune boundary.
+// Truncate shortens text, adding an ellipsis, so that it occupies at most limit bytes in a JSON
+// string. It counts escape sequences, so that the limit also bounds the size of a stored object.
+// Like the API server, it replaces invalid UTF-8.
 func Truncate(text string, limit int) string {
-	const mark = "…"
-	if len(text) <= limit {
-		return text
+	const ellipsis = "…"
+	text = strings.ToValidUTF8(text, "\uFFFD")
+	size := 0
+	fits := 0
+	for i, r := range text {
+		if size <= limit-len(ellipsis) {
+			fits = i
+		}
+		size += jsonLen(r)
+		if size > limit {
+			return text[:fits] + ellipsis
+		}
 	}
-	return strings.ToValidUTF8(text[:limit-len(mark)], "") + mark
+	return text
+}
+
+// jsonLen returns the maximum size of r in a string encoded by encoding/json.
+func jsonLen(r rune) int {
+	switch {
+	case r == '"', r == '\\', r == '\n', r == '\t':
+		return len(`\"`)
+	case r < ' ', r == '<', r == '>', r == '&', r == '\u2028', r == '\u2029':
+		return len(`\u0000`)
+	}
+	return utf8.RuneLen(r)
 }
 
 // JoinNames lists the first limit names and counts the others, as in "a, b and 3 more".

@@ -4,21 +4,38 @@
 package event
 
 import (
-	"strings"
+	"encoding/json"
 	"testing"
 	"unicode/utf8"
 )
 
 func TestTruncate(t *testing.T) {
-	long := strings.Repeat("ä", 100)
-	for limit := range 20 {
-		got := Truncate(long, limit+3)
-		if len(got) > limit+3 || !utf8.ValidString(got) {
-			t.Errorf("truncated to %d bytes: got %q", limit+3, got)
-		}
+	cases := map[string]struct{ text, want string }{
+		"Empty":      {"", ""},
+		"Fits":       {"0123456789", "0123456789"},
+		"TooLong":    {"0123456789a", "0123456…"},
+		"Multibyte":  {"0€€€", "0€€€"},
+		"Cut":        {"01€€€", "01€…"},
+		"Quoted":     {`"""""`, `"""""`},
+		"TooQuoted":  {`""""""`, `"""…`},
+		"Lines":      {"012\n\t345", "012\n\t345"},
+		"Markup":     {"<<", "<…"},
+		"NotUnicode": {"a\xff\xfeb", "a\uFFFDb"},
 	}
-	if got := Truncate("short", 10); got != "short" {
-		t.Errorf("got %q", got)
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := Truncate(tc.text, 10)
+			if got != tc.want {
+				t.Errorf("want %q, got %q", tc.want, got)
+			}
+			raw, err := json.Marshal(got)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if size := len(raw) - len(`""`); size > 10 || !utf8.ValidString(got) {
+				t.Errorf("want at most 10 bytes of JSON, got %s", raw)
+			}
+		})
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 )
 
 const (
@@ -135,9 +136,7 @@ func (l leaf) String() string {
 		text += " at " + strings.Join(l.path, separator)
 	}
 	detail := strings.Join(strings.Fields(l.detail), " ")
-	if len(detail) > maxDetail {
-		detail = strings.ToValidUTF8(detail[:maxDetail-len("...")], "") + "..."
-	}
+	detail = event.Truncate(detail, maxDetail)
 	if detail == "" {
 		return text
 	}
