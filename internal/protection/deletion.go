@@ -199,7 +199,8 @@ func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured, policy m
 
 // HowToConfirm returns the text, without a final period, with which every denial ends.
 func HowToConfirm(kind string) string {
-	return fmt.Sprintf("Do not confirm a rename or a move. To confirm a deletion, first annotate the %s with %s=true", kind, v1alpha1.AnnotationAllowDeletion)
+	return fmt.Sprintf("If you are recreating this object to rename or move it, do not confirm the deletion: it can destroy data that the new object needs. "+
+		"To confirm the deletion, first annotate the %s with %s=true", kind, v1alpha1.AnnotationAllowDeletion)
 }
 
 func orphanCommand(x *unstructured.Unstructured) string {

@@ -241,7 +241,7 @@ func TestComposedResourceStaysProtectedWithoutAnOwner(t *testing.T) {
 	if owners := env.Get(db).GetOwnerReferences(); len(owners) > 0 {
 		t.Fatalf("the database has the owners %v", owners)
 	}
-	env.expectMentions(env.ExpectDeletionDenied(db), "may contain data. To keep the data", "Do not confirm a rename or a move")
+	env.expectMentions(env.ExpectDeletionDenied(db), "may contain data. To keep the data", "to rename or move it, do not confirm the deletion")
 	env.expectCollectionDenied(db)
 	env.ExpectData("db")
 
