@@ -38,7 +38,7 @@ func impactWebhook(e endpoint) admissionv1.ValidatingWebhook {
 	return w
 }
 
-// impactHandler warns about a deletion that cascades from an XRD to its XRs. It denies the
+// impactHandler warns that a deleted XRD either deletes its XRs or waits for them. It denies the
 // deletion of a Composition, revision or Function whose XRs keep a deleted XRD waiting.
 type impactHandler struct {
 	client, live client.Reader
@@ -62,7 +62,8 @@ func (h *impactHandler) Handle(ctx context.Context, req admission.Request) admis
 	case isOrphaning(req):
 		return admission.Allowed("")
 	}
-	return admission.Allowed("").WithWarnings(h.cascadeWarnings(ctx, subject, obj)...)
+	warnings := slices.Concat(h.cascadeWarnings(ctx, subject, obj), h.waitWarnings(ctx, obj))
+	return admission.Allowed("").WithWarnings(warnings...)
 }
 
 func isOrphaning(req admission.Request) bool {
@@ -91,12 +92,8 @@ func (h *impactHandler) checkUsers(ctx context.Context, subject, kind string, ob
 
 // cascadeWarnings warns if deleting an XRD, or the Configuration that owns it, also deletes XRs.
 func (h *impactHandler) cascadeWarnings(ctx context.Context, subject string, obj metav1.Object) []string {
-	isDeleted := func(owner metav1.OwnerReference) bool { return owner.UID == obj.GetUID() }
 	cascades := func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
-		if !xrd.CascadesDeletion() {
-			return false
-		}
-		return xrd.UID == obj.GetUID() || slices.ContainsFunc(xrd.OwnerReferences, isDeleted)
+		return xrd.CascadesDeletion() && isDeletedWith(xrd, obj)
 	}
 	total := 0
 	for _, n := range h.count(ctx, cascades) {
@@ -106,6 +103,36 @@ func (h *impactHandler) cascadeWarnings(ctx context.Context, subject string, obj
 		return nil
 	}
 	return []string{fmt.Sprintf("%s: in use by %s, which will be deleted with all composed resources", subject, plural(total, "XR"))}
+}
+
+// waitWarnings warns about each XRD whose deletion will wait for its XRs. It counts deleting XRs
+// too, because the XRD waits until they are gone.
+func (h *impactHandler) waitWarnings(ctx context.Context, obj metav1.Object) (warnings []string) {
+	xrds := h.definitions(ctx)
+	for i := range xrds {
+		xrd := &xrds[i]
+		if xrd.CascadesDeletion() || !isDeletedWith(xrd, obj) {
+			continue
+		}
+		count := len(h.xrs(xrd.Name))
+		if count == 0 {
+			continue
+		}
+		instances := "XRs"
+		if xrd.Spec.ClaimNames != nil {
+			instances = "claims and XRs"
+		}
+		warnings = append(warnings, fmt.Sprintf("the deletion of XRD %s waits for %s: delete its %s. "+
+			"To keep them, see docs/composition/definitions.md#recover-from-a-mistaken-deletion", xrd.Name, plural(count, "XR"), instances))
+	}
+	slices.Sort(warnings)
+	return warnings
+}
+
+// isDeletedWith reports whether obj is the XRD or one of its owners.
+func isDeletedWith(xrd *v1.CompositeResourceDefinition, obj metav1.Object) bool {
+	isDeleted := func(owner metav1.OwnerReference) bool { return owner.UID == obj.GetUID() }
+	return xrd.UID == obj.GetUID() || slices.ContainsFunc(xrd.OwnerReferences, isDeleted)
 }
 
 // usersOf returns the filter for the XRs that use a Composition, revision or Function, or nil.
@@ -173,13 +200,10 @@ func (h *impactHandler) isUninstalled(ctx context.Context, xrd *v1.CompositeReso
 // count returns the number of matching XRs of each XRD that has any, except for deleting XRs that
 // run no pipeline.
 func (h *impactHandler) count(ctx context.Context, matches xrFilter) map[string]int {
-	xrds := &v1.CompositeResourceDefinitionList{}
-	if err := h.client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Cannot count the XRs that the deletion affects")
-	}
+	xrds := h.definitions(ctx)
 	counts := map[string]int{}
-	for i := range xrds.Items {
-		xrd := &xrds.Items[i]
+	for i := range xrds {
+		xrd := &xrds[i]
 		for _, obj := range h.xrs(xrd.Name) {
 			if x := xr.New(obj, xrd.GetScope() == v1.ScopeLegacyCluster); x.NeedsPipeline() && matches(xrd, x) {
 				counts[xrd.Name]++
@@ -187,4 +211,13 @@ func (h *impactHandler) count(ctx context.Context, matches xrFilter) map[string]
 		}
 	}
 	return counts
+}
+
+// definitions returns the cached XRDs, which must not be modified.
+func (h *impactHandler) definitions(ctx context.Context) []v1.CompositeResourceDefinition {
+	xrds := &v1.CompositeResourceDefinitionList{}
+	if err := h.client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot count the XRs that the deletion affects")
+	}
+	return xrds.Items
 }

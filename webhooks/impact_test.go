@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -119,20 +120,54 @@ func TestCompositionIsKeptUntilAPipelineTeardownEnds(t *testing.T) {
 func TestCascadingDeletionWarnsAboutItsXRs(t *testing.T) {
 	const consequence = ": in use by 1 XR, which will be deleted with all composed resources"
 	for name, tc := range map[string]struct {
-		kind, name, cascade string
-		want                []string
+		kind, name string
+		want       []string
 	}{
-		"XRD":                {v1.KindCompositeResourceDefinition, "apps", "true", []string{"CompositeResourceDefinition apps" + consequence}},
-		"Configuration":      {pkgv1.KindConfiguration, "base", "true", []string{"Configuration base" + consequence}},
-		"OtherConfiguration": {pkgv1.KindConfiguration, "unused", "true", nil},
-		"NotCascading":       {v1.KindCompositeResourceDefinition, "apps", "false", nil},
+		"XRD":                {v1.KindCompositeResourceDefinition, "apps", []string{"CompositeResourceDefinition apps" + consequence}},
+		"Configuration":      {pkgv1.KindConfiguration, "base", []string{"Configuration base" + consequence}},
+		"OtherConfiguration": {pkgv1.KindConfiguration, "unused", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			xrd := ownedMeta("apps", pkgv1.KindConfiguration, "base")
-			xrd.Annotations = map[string]string{v1.AnnotationCascadeDeletion: tc.cascade}
+			xrd.Annotations = map[string]string{v1.AnnotationCascadeDeletion: "true"}
 			got := newImpactHandler(t, xrd, newApp()).Handle(t.Context(), deletionOf(tc.kind, tc.name))
 			if !got.Allowed || !slices.Equal(got.Warnings, tc.want) {
 				t.Errorf("allowed is %t with the warnings %q, want %q", got.Allowed, got.Warnings, tc.want)
+			}
+		})
+	}
+}
+
+func TestDeletionWarnsThatAnXRDWaitsForItsXRs(t *testing.T) {
+	xrd := deletionOf(v1.KindCompositeResourceDefinition, "apps")
+	orphaning := xrd
+	orphaning.Options.Raw = []byte(`{"propagationPolicy":"Orphan"}`)
+	deleting := newApp()
+	deleting.SetDeletionTimestamp(new(metav1.Now()))
+	one := []*unstructured.Unstructured{newApp()}
+	for name, tc := range map[string]struct {
+		req      admission.Request
+		xrs      []*unstructured.Unstructured
+		warnings int
+	}{
+		"XRD":                {xrd, one, 1},
+		"DeletingXR":         {xrd, []*unstructured.Unstructured{deleting}, 1},
+		"Configuration":      {deletionOf(pkgv1.KindConfiguration, "base"), one, 1},
+		"OtherConfiguration": {deletionOf(pkgv1.KindConfiguration, "unused"), one, 0},
+		"NoXRs":              {xrd, nil, 0},
+		"Orphaning":          {orphaning, one, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newImpactHandler(t, ownedMeta("apps", pkgv1.KindConfiguration, "base"), nil)
+			h.xrs = func(string) []*unstructured.Unstructured { return tc.xrs }
+			got := h.Handle(t.Context(), tc.req)
+			if !got.Allowed || len(got.Warnings) != tc.warnings {
+				t.Fatalf("allowed is %t with the warnings %q, want %d", got.Allowed, got.Warnings, tc.warnings)
+			}
+			for _, warning := range got.Warnings {
+				if !strings.Contains(warning, "XRD apps waits for 1 XR: delete its XRs") {
+					t.Errorf("the warning %q lacks the XRD, the count or the remedy", warning)
+				}
 			}
 		})
 	}
