@@ -249,3 +249,16 @@ func TestCheckReportsTheXRsThatWouldBlockARollback(t *testing.T) {
 		t.Errorf("got the findings %v, want a warning about a rollback for %q", report.Findings, want)
 	}
 }
+
+func TestOperatorConditionsCauseNoFinding(t *testing.T) {
+	host := fixture{files: []string{"healthy", "operator-conditions"}}.serve(t)
+	report, err := preflight.Run(t.Context(), &rest.Config{Host: host}, preflight.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range report.Findings {
+		if f.Check == "xrs" {
+			t.Errorf("got the finding %q for %q", f.Message, f.Objects)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
@@ -77,6 +79,13 @@ func (c *checker) inspectComposites(ctx context.Context) {
 	}
 }
 
+// operatorReasons lists the reasons that the operator sets, by reserved condition type. Only the
+// reason identifies the operator's conditions, because those of functions have the same field manager.
+var operatorReasons = map[string][]string{
+	commonv1.TypeDeletionsHeld: {commonv1.ReasonInputsIncomplete, commonv1.ReasonResourcesShared, commonv1.ReasonResourcesProtected},
+	commonv1.TypeClaimMissing:  {commonv1.ReasonClaimNotFound, commonv1.ReasonClaimNamesAnotherXR},
+}
+
 func (c *checker) inspectComposite(x xr.XR) {
 	object := describe(x.Unstructured)
 	// An XR has no conditions if its schema rejects the status, such as for a missing required field.
@@ -86,9 +95,11 @@ func (c *checker) inspectComposite(x xr.XR) {
 				"An XR that is not synced blocks a rollback unless it is paused or has no resources.",
 			"Resolve the errors in their conditions or events first, or annotate the XRs with crossplane.io/paused=true.")
 	}
-	for _, reserved := range []string{"DeletionsHeld", "ClaimMissing"} {
-		if conditionStatus(x.Unstructured, reserved) != "" {
-			c.add(Warning, checkComposites, object, "Crosswatch reserves the condition type "+reserved+".", "Rename the condition in the function that sets it.")
+	for _, condition := range objectsAt(x.Object, "status", "conditions") {
+		conditionType := stringAt(condition, "type")
+		reasons, isReserved := operatorReasons[conditionType]
+		if isReserved && !slices.Contains(reasons, stringAt(condition, "reason")) {
+			c.add(Warning, checkComposites, object, "Crosswatch reserves the condition type "+conditionType+".", "Rename the condition in the function that sets it.")
 		}
 	}
 	if _, claim := x.ClaimRef(); claim.Name != "" && metav1.GetControllerOf(x) != nil {
