@@ -169,8 +169,8 @@ func (m *migration) setTarget(ctx context.Context, r release) error {
 		if r.Name == m.sourceRelease() {
 			m.target.Name += "-engine"
 		}
-		if out, err = m.withChart(ctx, "template"); err != nil {
-			return fmt.Errorf("cannot render chart %s; to change or remove a value, pass --values: %w", m.Chart, err)
+		if out, err = m.render(ctx); err != nil {
+			return err
 		}
 		m.target.Manifest = pullReport.ReplaceAllString(string(out), "")
 	}
