@@ -96,3 +96,17 @@ func TestNamedPathsExist(t *testing.T) {
 		}
 	})
 }
+
+func TestMigrationGuideNamesThePodLabels(t *testing.T) {
+	guide := read(t, filepath.Join(root, "docs/migrate/replace-crossplane.md"))
+	selector := regexp.MustCompile(`matchLabels:\s+(.+)`)
+	for _, path := range []string{"config/manager/deployment.yaml", "config/rbac-manager/deployment.yaml"} {
+		match := selector.FindStringSubmatch(read(t, filepath.Join(root, path)))
+		if match == nil {
+			t.Fatalf("%s has no selector", path)
+		}
+		if !strings.Contains(guide, "`"+match[1]+"`") {
+			t.Errorf("the migration guide does not name the label %q of %s", match[1], path)
+		}
+	}
+}
