@@ -207,10 +207,20 @@ func (in *inspection) checkSynced(c composite) {
 	case c.xr().Paused():
 		in.add(Warning, "NotSynced", c.String(), message, "Check what its pipeline desires before you resume it.")
 	case len(c.xr().ResourceRefs()) == 0:
-		in.add(Warning, "NotSynced", c.String(), message, "It has no resources to lose. Its Synced condition has the cause.")
+		in.add(Warning, "NotSynced", c.String(), message, "It has no resources to lose. "+syncRemedy(synced))
 	default:
-		in.refuse("NotSynced", c, message, "Fix the cause in its Synced condition.")
+		in.refuse("NotSynced", c, message, syncRemedy(synced))
 	}
+}
+
+// syncRemedy says where to find out why an XR is not synced. An XR has no Synced condition if the API
+// server rejects its status, or if the operator has never reconciled it.
+func syncRemedy(synced commonv1.Condition) string {
+	if synced.Reason != "" {
+		return "Fix the cause in its Synced condition."
+	}
+	return "Find the cause in its events with kubectl describe. If its XRD requires a status field, make that field optional. " +
+		"If it has no events, check that the operator is running."
 }
 
 // checkRetainedKeys reads the Secret by name, because one undecodable Secret would fail a list.
