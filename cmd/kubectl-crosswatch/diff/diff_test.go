@@ -312,6 +312,7 @@ func TestRehearsalNamesWhatToIgnoreAndCountsOnce(t *testing.T) {
 - {xr: {kind: XStore, name: changed}, changes: [{type: added, name: a}]}
 - {xr: {kind: App, namespace: shop, name: failing}, error: denied}
 - {xr: {kind: App, namespace: shop, name: accepted}, error: denied}
+- {xr: {kind: App, namespace: shop, name: paused}, skipped: paused}
 - {xr: {kind: App, namespace: shop, name: same}}`), &result))
 	streams, _, out, errOut := genericiooptions.NewTestIOStreams()
 	p := &Printer{Options: cli.NewOptions(streams), Accepted: []string{"App/shop/accepted"}, output: "diff"}
@@ -323,7 +324,7 @@ func TestRehearsalNamesWhatToIgnoreAndCountsOnce(t *testing.T) {
 	if want := []string{"App/shop/failing", "XStore/changed"}; !ok || !slices.Equal(exit.Ignore, want) {
 		t.Fatalf("got the error %#v, want one that names %q", exit, want)
 	}
-	if strings.Contains(errOut.String(), "3") || !strings.Contains(out.String(), "XRs and claims: 1 changed, 1 unchanged, 2 failed") {
+	if strings.Contains(errOut.String(), "3") || !strings.Contains(out.String(), "XRs and claims: 1 changed, 1 unchanged, 2 failed, 1 skipped.") {
 		t.Errorf("want a count only in the summary:\n%s%s", errOut, out)
 	}
 	p.Accepted = append(p.Accepted, exit.Ignore...)

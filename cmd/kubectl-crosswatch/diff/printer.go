@@ -68,7 +68,7 @@ func (p *Printer) Rehearse(ctx context.Context, source Source) error {
 // affected returns the XRs and claims that would change or fail, as sorted values for Accepted.
 func (r *report) affected() (names []string) {
 	for _, x := range r.XRs {
-		if x.Status != statusUnchanged {
+		if x.Status != statusUnchanged && x.Status != statusSkipped {
 			names = append(names, acceptedName(x.XR))
 		}
 	}

@@ -15,6 +15,7 @@ import (
 const (
 	statusChanged   = "changed"
 	statusUnchanged = "unchanged"
+	statusSkipped   = "skipped"
 	statusError     = "error"
 	statusUnknown   = "unknown"
 )
@@ -169,6 +170,9 @@ func (r *report) addXR(x preview.XRDiff) {
 		r.Proposed = slices.Delete(r.Proposed, i, i+1)
 	}
 	entry.Summary = summarize(entry.Changes)
+	if x.Skipped != "" {
+		entry.Status = statusSkipped
+	}
 	if len(entry.Changes) > 0 {
 		entry.Status = statusChanged
 	}

@@ -69,8 +69,12 @@ func printSummary(w io.Writer, r *report) {
 	if len(r.Verdict) == 0 { // A rehearsal previews every claim, which check does not count.
 		noun = "XRs and claims"
 	}
-	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. %s: %d changed, %d unchanged, %d failed.\n", title,
+	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. %s: %d changed, %d unchanged, %d failed", title,
 		r.Summary.Removed, r.Summary.Added, r.Summary.Modified, noun, count[statusChanged], count[statusUnchanged], count[statusError])
+	if skipped := count[statusSkipped]; skipped > 0 {
+		fmt.Fprintf(w, ", %d skipped", skipped)
+	}
+	fmt.Fprintln(w, ".")
 	if s := r.Summary; s.Removed > 0 {
 		fmt.Fprintf(w, "Of the removed objects: %d destroyed, %d orphaned, %d would be held, %d other.\n",
 			s.Destroyed, s.Orphaned, s.Held, s.Removed-s.Destroyed-s.Orphaned-s.Held)
