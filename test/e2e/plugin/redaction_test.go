@@ -58,7 +58,7 @@ func TestEchoedSecretIsNotDisclosed(t *testing.T) {
 		switch how, _, _ := unstructured.NestedString(respond.Observed(req), "spec", "team"); how {
 		case "error":
 			// The operator's limit for an error would cut the last copy after 7 bytes.
-			return nil, errors.New(echo + strings.Repeat(" ", 1024-len(echo)-7) + password)
+			return nil, errors.New(echo + strings.Repeat(" ", 1024-len("…")-len(echo)-7) + password)
 		case "fatal":
 			respond.Fatal(rsp, "%s", echo)
 		case "warning":
