@@ -16,6 +16,7 @@ var chartRows = [][]string{
 	{"create_requests", "create_time", "throttled_time"},
 	{"rest_requests", "rest_memory", "change_time"},
 	{"restart_time", "omission_time", "deletion_time"},
+	{"edit_one", "create_one", "staged"},
 	{"chain_time", "wide_time"},
 	{"install_time", "upgrade_time", "upgrade_gap"},
 }

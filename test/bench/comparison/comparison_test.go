@@ -91,6 +91,35 @@ func TestSchedulerSlowdownExcludesTheFirstArrival(t *testing.T) {
 	}
 }
 
+func TestTableOmitsScenariosThatMeasureABacklog(t *testing.T) {
+	t.Parallel()
+	run := func(engine string, milliseconds float64) *Result {
+		r := &Result{Engine: engine, Workloads: []string{Scheduler}, PlaceIdle: []float64{milliseconds}}
+		r.Parameters.ShortLimitSeconds = 60
+		return r
+	}
+	for name, tc := range map[string]struct {
+		results []*Result
+		omitted bool
+	}{
+		"BothIdle":      {results: []*Result{run("A", 900), run("B", 500)}},
+		"OneOverloaded": {results: []*Result{run("A", 60000), run("B", 500)}, omitted: true},
+		"NoComparison":  {results: []*Result{run("A", 60000)}},
+	} {
+		table := string(Table(tc.results))
+		for text, want := range map[string]bool{
+			"on a new cluster":      true,
+			"one more XR":           !tc.omitted,
+			"heartbeats":            !tc.omitted,
+			"A still had a backlog": tc.omitted,
+		} {
+			if got := strings.Contains(table, text); got != want {
+				t.Errorf("%s: the table contains %q: got %t, want %t:\n%s", name, text, got, want, table)
+			}
+		}
+	}
+}
+
 func TestChartIsValidAndToScale(t *testing.T) {
 	t.Parallel()
 	svg := string(Chart(pair))

@@ -17,6 +17,7 @@ type figure struct {
 	value                       float64
 	timedOut                    bool // whether the value is only a lower bound
 	summed                      bool // whether a column shows the sum of the runs instead of their median
+	needsIdle                   bool // whether the scenario assumes that the engine has no backlog
 	// runs and unfinished count the runs behind a column's figure, and those that timed out.
 	runs, unfinished int
 }
@@ -128,6 +129,7 @@ func (r *Result) addScheduler(l *figureList) {
 	phase := l.addSchedulerPhase
 	phase("first_cluster_", fmt.Sprintf("Schedule %d XRs on a new cluster", r.Parameters.XRs), "Time until all are Ready", &r.FirstCluster)
 	l.add("peak_memory", "Peak operator memory", "MiB", r.FirstCluster.PeakMiB)
+	firstIdle := len(l.all)
 	l.start("", "Schedule one more XR")
 	l.addSamples("place_idle", "Time until Ready on an idle fleet", "ms", r.PlaceIdle, 1000*r.Parameters.ShortLimitSeconds)
 	phase("arrivals_", fmt.Sprintf("Schedule %d XRs, one after another", Arrivals), "Time until all are Ready", &r.Arrivals)
@@ -141,6 +143,9 @@ func (r *Result) addScheduler(l *figureList) {
 	l.add("slowdown", "Time for each, relative to an idle fleet", "x", slowdown)
 	phase("fan_out_", "One heartbeat of that cluster", "Time until the last pipeline run", &r.FanOut)
 	phase("heartbeats_", fmt.Sprintf("%d heartbeats of that cluster", Heartbeats), "", &r.Heartbeats)
+	for i := firstIdle; i < len(l.all); i++ {
+		l.all[i].needsIdle = true
+	}
 }
 
 func (l *figureList) addLargeXR(prefix, scenario string, p *Phase) {
@@ -326,7 +331,11 @@ func Table(results []*Result) []byte {
 	}
 	out = fmt.Appendf(out, "\n|---|---|%s\n", strings.Repeat("--:|", len(all)+len(others)))
 	var previous string
+	overloaded := overloadedEngine(all)
 	for i, f := range last.figures {
+		if f.needsIdle && overloaded != "" {
+			continue
+		}
 		scenario := ""
 		if f.scenario != previous {
 			scenario, previous = f.scenario, f.scenario
@@ -340,5 +349,23 @@ func Table(results []*Result) []byte {
 		}
 		out = append(out, '\n')
 	}
+	if overloaded != "" {
+		out = fmt.Appendf(out, "\nThe scheduler's later scenarios are only in the raw results, "+
+			"because they need an idle fleet, and %s still had a backlog.\n", overloaded)
+	}
 	return out
+}
+
+// overloadedEngine returns the name of an engine that timed out while it placed a single XR, or "".
+// Its later results measure its backlog, so they are not comparable with another engine's.
+func overloadedEngine(all []column) string {
+	if len(all) == 1 {
+		return ""
+	}
+	for _, c := range all {
+		if c.figure("place_idle").timedOut {
+			return c.engine
+		}
+	}
+	return ""
 }
