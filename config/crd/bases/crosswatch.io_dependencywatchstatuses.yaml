@@ -24,12 +24,15 @@ spec:
       type: integer
     - jsonPath: .status.composites.synced
       name: SYNCED
+      priority: 1
       type: integer
     - jsonPath: .status.composites.ready
       name: READY
+      priority: 1
       type: integer
     - jsonPath: .status.composites.healthy
       name: HEALTHY
+      priority: 1
       type: integer
     - jsonPath: .status.references.total
       name: REFERENCES
@@ -45,9 +48,11 @@ spec:
       type: string
     - jsonPath: .status.backlog.waiting
       name: WAITING
+      priority: 1
       type: integer
     - jsonPath: .status.backlog.longestWait
       name: LONGEST-WAIT
+      priority: 1
       type: string
     - jsonPath: .status.lastPublishedTime
       name: PUBLISHED

@@ -202,7 +202,7 @@ func TestXRsAreCountedByCondition(t *testing.T) {
 		t.Helper()
 		env.Eventually("the counts in the columns", env.hasColumns(name, map[string]string{
 			"SYNCED": strconv.Itoa(synced), "READY": strconv.Itoa(ready), "HEALTHY": strconv.Itoa(healthy),
-		}))
+		}, "-o=wide"))
 		for metric, want := range map[string]int{"synced": synced, "ready": ready, "healthy": healthy, "unhealthy": unhealthy} {
 			env.Eventually(fmt.Sprint(want, " ", metric, " XRs in the metrics"), func() (bool, string) {
 				got := framework.Metric(t, "crosswatch_composites_"+metric, map[string]string{"controller": "composite/" + name})

@@ -61,10 +61,11 @@ func (env *testEnv) waitForEvent(obj client.Object, reason, text string) {
 	})
 }
 
-// hasColumns checks the named default columns of a DependencyWatchStatus.
-func (env *testEnv) hasColumns(name string, want map[string]string) framework.Check {
+// hasColumns checks the named columns that kubectl prints for a DependencyWatchStatus.
+func (env *testEnv) hasColumns(name string, want map[string]string, flags ...string) framework.Check {
+	args := append([]string{"get", "dependencywatchstatus", name}, flags...)
 	return func() (bool, string) {
-		out, err := env.Cluster.Plane.Kubectl(env.T.Context(), "get", "dependencywatchstatus", name)
+		out, err := env.Cluster.Plane.Kubectl(env.T.Context(), args...)
 		header, row, _ := strings.Cut(out, "\n")
 		columns, values := strings.Fields(header), strings.Fields(row)
 		ok := err == nil && len(columns) == len(values)
@@ -129,8 +130,8 @@ func TestBacklogShowsXRsThatWaitForAHungFunction(t *testing.T) {
 		env.CreateXR(kind, fmt.Sprint("xr-", i), nil)
 	}
 	// COMPOSITES includes the XRs that no reconcile has reached.
-	env.Eventually("the backlog", env.hasColumns("cluster", map[string]string{"COMPOSITES": "5", "WAITING": "5"}))
+	env.Eventually("the backlog", env.hasColumns("cluster", map[string]string{"COMPOSITES": "5", "WAITING": "5"}, "-o=wide"))
 
 	resume()
-	env.Eventually("no backlog", env.hasColumns("cluster", map[string]string{"SYNCED": "5", "WAITING": "0", "LONGEST-WAIT": "0s"}))
+	env.Eventually("no backlog", env.hasColumns("cluster", map[string]string{"SYNCED": "5", "WAITING": "0", "LONGEST-WAIT": "0s"}, "-o=wide"))
 }

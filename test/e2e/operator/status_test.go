@@ -47,10 +47,10 @@ func TestDependencyWatchStatusTracksReferences(t *testing.T) {
 	out, err := env.Cluster.Plane.Kubectl(t.Context(), "get", "dependencywatchstatus", dws.Name)
 	env.Must(err)
 	header := strings.Fields(strings.SplitN(out, "\n", 2)[0])
-	if got, want := strings.Join(header, " "), "NAME COMPOSITES SYNCED READY HEALTHY REFERENCES WATCHES WATCHING CONVERGED WAITING LONGEST-WAIT PUBLISHED"; got != want {
+	if got, want := strings.Join(header, " "), "NAME COMPOSITES REFERENCES WATCHES WATCHING CONVERGED PUBLISHED"; got != want {
 		t.Errorf("kubectl's columns are %q, want %q", got, want)
 	}
-	if row := strings.Fields(strings.SplitN(out, "\n", 3)[1]); row[1] != "2" || strings.Join(row[5:9], " ") != "7 2 True True" { //nolint:dupword // Two columns have the same value.
+	if row := strings.Fields(strings.SplitN(out, "\n", 3)[1]); strings.Join(row[1:6], " ") != "2 7 2 True True" { //nolint:dupword // Two columns have the same value.
 		t.Errorf("kubectl shows %v", row)
 	}
 
