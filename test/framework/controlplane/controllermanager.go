@@ -13,8 +13,22 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// startControllerManager starts the controllers that tests need and waits until they are ready.
-func (c *ControlPlane) startControllerManager(ctx context.Context) error {
+// StartControllerManager adds kube-controller-manager to a control plane that started without
+// Config.ControllerManager. The binary does not have to exist before this call.
+func (c *ControlPlane) StartControllerManager(ctx context.Context) error {
+	found, err := findBinaries(true)
+	if err != nil {
+		return fmt.Errorf("cannot start kube-controller-manager: %w", err)
+	}
+	c.binaries.controllerManager, err = c.guard.launcher(found.controllerManager, "")
+	if err != nil {
+		return err
+	}
+	return c.runControllerManager(ctx)
+}
+
+// runControllerManager starts the controllers that tests need and waits until they are ready.
+func (c *ControlPlane) runControllerManager(ctx context.Context) error {
 	// Admission recognizes the garbage collector by this user name.
 	user, err := c.servers.AddUser(envtest.User{Name: "system:kube-controller-manager", Groups: []string{"system:masters"}}, nil)
 	if err != nil {
@@ -80,7 +94,7 @@ func (c *ControlPlane) RestartControllerManager(ctx context.Context) error {
 	if err := c.manager.stop(); err != nil {
 		return fmt.Errorf("cannot restart kube-controller-manager: %w", err)
 	}
-	return c.startControllerManager(ctx)
+	return c.runControllerManager(ctx)
 }
 
 // StopControllerManager stops the garbage collector and role aggregation until

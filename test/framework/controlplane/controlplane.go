@@ -88,7 +88,7 @@ func (c *ControlPlane) start(ctx context.Context, cfg Config) error {
 	if !cfg.ControllerManager {
 		return nil
 	}
-	return c.startControllerManager(ctx)
+	return c.runControllerManager(ctx)
 }
 
 // startGuard starts the guard and wraps each server binary in a launcher.

@@ -88,5 +88,5 @@ func (c *ControlPlane) RestoreEtcd(ctx context.Context, dir string) error {
 	if err := c.StartAPIServer(ctx); err != nil || c.manager == nil {
 		return err
 	}
-	return c.startControllerManager(ctx)
+	return c.runControllerManager(ctx)
 }
