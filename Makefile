@@ -288,6 +288,10 @@ bench: ## Run the benchmark BENCH=platform. BENCH=list describes them all.
 # The demo runs the operator in its own process. One go build compiles and links in parallel.
 DEMO_BUILD = @hack/go-build.sh bin/ '$(LDFLAGS)' ./examples/demo ./cmd/kubectl-crosswatch ./examples/packages/cmd/function
 
+# The demo runs this command after it has shown its results, because compiling can take minutes.
+# The command needs the user's KUBEBUILDER_ASSETS, which the recipes override.
+DEMO_FLAGS = --install-controller-manager='KUBEBUILDER_ASSETS="$(KUBEBUILDER_ASSETS)" $(INSTALL_CONTROLPLANE) kube-controller-manager'
+
 .PHONY: bin/demo
 bin/demo:
 	@$(INSTALL_CONTROLPLANE)
@@ -299,11 +303,15 @@ bin/provider: controlplane
 
 .PHONY: demo
 demo: bin/demo ## Run the scheduler demo on a local control plane until Ctrl-C.
-	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo
+	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo $(DEMO_FLAGS)
 
 .PHONY: demo-check
 demo-check: bin/demo ## Run the demo, check its results and measure propagation latency.
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo --rounds=20
+
+.PHONY: demo-tutorial
+demo-tutorial: bin/demo ## Run the checks of make demo-check, and then the tutorial's files and commands in the same demo.
+	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo $(DEMO_FLAGS) --rounds=20 --tutorial
 
 .PHONY: demo-platform
 demo-platform: bin/provider ## Install, upgrade, roll back and uninstall a platform from a local registry, and check each step.

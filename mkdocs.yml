@@ -38,6 +38,7 @@ nav:
 - Home: README.md
 - Get started:
   - Tutorial: start/getting-started.md
+  - start/demo.md
   - start/when.md
   - start/install.md
   - start/helm.md

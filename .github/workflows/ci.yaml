@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        targets: [verify, demo-check demo-platform tour, test, test-race, test-ci]
+        targets: [verify, demo-tutorial demo-platform tour, test, test-race, test-ci]
     steps:
     - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       with:

@@ -38,6 +38,9 @@ type demo struct {
 	binaries, dir, auditLog string
 	timeout, pause          time.Duration
 	rounds                  int
+	tutorial                bool
+	// installCommand installs kube-controller-manager. If it is empty, the binary must exist.
+	installCommand string
 	// columns is the width at which lines wrap. With zero, they do not.
 	columns int
 
@@ -118,7 +121,12 @@ func (d *demo) startCluster(ctx context.Context) error {
 		return err
 	}
 	d.cleanups = append(d.cleanups, proxy.stop)
-	flags := map[string][]string{"egress-selector-config-file": {proxy.egressConfig}}
+	flags := map[string][]string{
+		"egress-selector-config-file": {proxy.egressConfig},
+		// StorageObjectInUseProtection adds a finalizer to PVCs, and its controller does not run.
+		// This list replaces envtest's default, which is ServiceAccount.
+		"disable-admission-plugins": {"ServiceAccount", "StorageObjectInUseProtection"},
+	}
 	if d.enforceOwnerReferences {
 		flags["enable-admission-plugins"] = []string{"OwnerReferencesPermissionEnforcement"}
 	}

@@ -83,7 +83,7 @@ func (d *demo) conditions(ctx context.Context) string {
 		return ""
 	}
 	var all strings.Builder
-	for _, objects := range []string{"pkg", "pkgrev", "locks", "xrds", "xarchives", "archives", "logstores", "rolloutpolicies", "modeldeployments"} {
+	for _, objects := range []string{"pkg", "pkgrev", "locks", "xrds", "xarchives", "archives", "logstores", "rolloutpolicies", "modeldeployments", "greetings"} {
 		// The kind may not exist yet.
 		out, _ := d.plane.Kubectl(ctx, "get", objects, "-A", `-o=jsonpath={range .items[*]}{.kind} {.metadata.name}{"\n"}{range .status.conditions[*]}  {.type}={.status} {.message}{"\n"}{end}{end}`)
 		fmt.Fprintf(&all, "\n%s", out)

@@ -52,6 +52,8 @@ func main() {
 	flag.DurationVar(&d.pause, "pause", 0, "If set, wait this long after each command, and clear the screen between scenes.")
 	flag.IntVar(&d.rounds, "rounds", 0, "If set, the scheduler scenario measures propagation this many times, and exits.")
 	flag.BoolVar(&d.queryAPI, "query-api", true, "If false, the scheduler scenario installs config/default and does not run the plugin.")
+	flag.BoolVar(&d.tutorial, "tutorial", false, "If true, the scheduler scenario also runs the tutorial, and exits.")
+	flag.StringVar(&d.installCommand, "install-controller-manager", "", "Shell command that installs kube-controller-manager when the tutorial needs it.")
 	flag.Parse()
 	if err := d.run(*scenario); err != nil {
 		fmt.Fprintf(os.Stderr, "%s: %v\n", *scenario, err)

@@ -46,6 +46,8 @@ type node struct {
 
 	// pods holds the running pods. Only the sync loop replaces the slice, and never modifies it.
 	pods atomic.Pointer[[]*pod]
+	// forwardsPorts is true once the node serves port forwarding. New pods then need endpoints.
+	forwardsPorts atomic.Bool
 }
 
 // start runs the sync loop. The returned function stops it and all pods.
@@ -112,6 +114,11 @@ func (n *node) syncDeployment(ctx context.Context, d *appsv1.Deployment) error {
 	if d.Status.ObservedGeneration == d.Generation || !pods[i].isListening(ctx) {
 		return nil
 	}
+	if n.forwardsPorts.Load() {
+		if err := n.createEndpoints(ctx); err != nil {
+			return err
+		}
+	}
 	d.Status = appsv1.DeploymentStatus{
 		ObservedGeneration: d.Generation, Replicas: 1, UpdatedReplicas: 1, ReadyReplicas: 1, AvailableReplicas: 1,
 		Conditions: []appsv1.DeploymentCondition{{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue}},
@@ -132,7 +139,7 @@ func (n *node) dial(ctx context.Context, address string) (net.Conn, error) {
 // resolve maps the DNS name or cluster IP of a Service, with a port, to the address of a pod.
 func (n *node) resolve(ctx context.Context, address string) (string, error) {
 	host, port, err := net.SplitHostPort(address)
-	if err != nil || host == "localhost" {
+	if err != nil || host == "localhost" || net.ParseIP(host).IsLoopback() {
 		return address, err
 	}
 	services, err := n.client.CoreV1().Services(namespace).List(ctx, metav1.ListOptions{})

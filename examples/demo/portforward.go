@@ -16,11 +16,12 @@ import (
 	"k8s.io/client-go/tools/portforward"
 	"k8s.io/streaming/pkg/httpstream"
 	"k8s.io/streaming/pkg/httpstream/spdy"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 const nodeName = "demo"
 
-// servePortForwarding lets the plugin's diff call the functions that are running now.
+// servePortForwarding lets the plugin's diff call the functions.
 func (d *demo) servePortForwarding(ctx context.Context) error {
 	n := d.node
 	kubelet := httptest.NewTLSServer(http.HandlerFunc(n.forwardPort))
@@ -31,13 +32,19 @@ func (d *demo) servePortForwarding(ctx context.Context) error {
 	if _, err := n.client.CoreV1().Nodes().Create(ctx, object, metav1.CreateOptions{}); err != nil {
 		return err
 	}
+	n.forwardsPorts.Store(true)
+	return n.createEndpoints(ctx)
+}
+
+// createEndpoints creates the missing endpoints of the Services that select a running pod.
+func (n *node) createEndpoints(ctx context.Context) error {
 	services, err := n.client.CoreV1().Services(namespace).List(ctx, metav1.ListOptions{})
 	if err != nil {
 		return err
 	}
 	for _, s := range services.Items {
 		if p := n.podOf(&s); p != nil {
-			if err := n.createEndpoint(ctx, s.Name, p); err != nil {
+			if err := n.createEndpoint(ctx, s.Name, p); client.IgnoreAlreadyExists(err) != nil {
 				return err
 			}
 		}

@@ -37,10 +37,10 @@ var (
 	modelReplicas     = inference.WithResource("modelreplicas")
 )
 
-// scheduler shows XRs that react to objects which they do not own. It runs without
-// kube-controller-manager, which takes minutes to build.
+// scheduler shows XRs that react to objects which they do not own.
 func (d *demo) scheduler() []scene {
 	d.operator.StatusInterval = 2 * time.Second
+	d.operator.AllowDevelopmentFunctions = true
 	scenes := []scene{
 		{"Scheduler demo", d.installScheduler()},
 		{"Changes and their propagation latency", d.scheduleReplicas()},
@@ -48,6 +48,9 @@ func (d *demo) scheduler() []scene {
 	}
 	if d.queryAPI {
 		scenes = append(scenes, scene{"Dependencies, and a preview of deleting cluster west", d.showDependencies()})
+	}
+	if d.tutorial {
+		return append(scenes, scene{"Tutorial", sequence(d.prepareTutorial, d.followTutorial)})
 	}
 	if d.rounds == 0 {
 		scenes = append(scenes, scene{"Explore from another terminal", d.explore})
@@ -142,7 +145,8 @@ func (d *demo) runBurst(ctx context.Context) error {
 func (d *demo) showCluster() action {
 	warning := d.shell("kubectl delete inferencecluster west --dry-run=server", 0, "required by ModelDeployment team-a/chat")
 	return sequence(
-		d.shell("kubectl get dependencywatchstatus", 0, schedulerXRD),
+		d.shell("kubectl get dependencywatchstatus", 0, schedulerXRD,
+			"NAME COMPOSITES REFERENCES WATCHES WATCHING CONVERGED PUBLISHED"),
 		d.shell("kubectl get modeldeployments -A", 0, "chat"),
 		d.shell("kubectl get modelreplicas -A", 0, "chat-0"),
 		// The warning's webhook fails open after a second, which a busy machine can exceed.
@@ -167,23 +171,22 @@ func (d *demo) showDependencies() action {
 
 const exploreTemplate = `export KUBECONFIG=%s
 export PATH=%s:$PATH
-kubectl get dws -o wide
+kubectl get dependencywatchstatus
 kubectl get inferenceclusters
-kubectl crosswatch why modeldeployment/chat -n team-a
+kubectl crosswatch why modeldeployment/chat -n team-a --limit=2
 kubectl label inferencecluster west ready=false --overwrite
 kubectl get modelreplicas -A --watch
 tail -f %s
 
-The demo has no kube-controller-manager. Owned objects are not garbage collected,
-deleted namespaces stay Terminating, and ClusterRoles with the label
-crosswatch.io/aggregate-to-crosswatch have to be bound to the operator by hand:
-kubectl create clusterrolebinding NAME --clusterrole=ROLE --serviceaccount=crossplane-system:crosswatch
-Press Ctrl-C to stop the demo.
+You can run these commands now. Press Ctrl-C to stop the demo.
 `
 
 // explore keeps the demo running until the user interrupts it or a component fails.
 func (d *demo) explore(ctx context.Context) error {
 	fmt.Printf(exploreTemplate, d.plane.Kubeconfig(), d.path(), d.operatorLog())
+	if err := d.prepareTutorial(ctx); err != nil {
+		d.abort(err)
+	}
 	<-ctx.Done()
 	select {
 	case <-d.interrupted:
