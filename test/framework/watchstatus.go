@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,6 +38,19 @@ func (env *Env) HasCounts(dws *watchv1alpha1.DependencyWatchStatus, want ...int6
 			s.References.ByName, s.References.ByLabels, s.Watches.Active,
 		}
 		return fmt.Sprint(got) == fmt.Sprint(want), fmt.Sprint(got)
+	}
+}
+
+// RunsWatch returns a check that the operator reports a running watch of the kind, or none. It does not
+// read status.kinds, which comes from the trackers and so omits a watch that has leaked.
+func (env *Env) RunsWatch(kind schema.GroupVersionKind, want bool) Check {
+	return func() (bool, string) {
+		total := &watchv1alpha1.DependencyWatchStatus{}
+		if err := env.Client.Get(env.T.Context(), client.ObjectKey{Name: watchv1alpha1.NameCluster}, total); err != nil {
+			return false, err.Error()
+		}
+		runs := slices.ContainsFunc(total.Status.SharedWatches, func(w watchv1alpha1.SharedWatch) bool { return w.Kind == kind.Kind })
+		return runs == want, fmt.Sprint(total.Status.SharedWatches)
 	}
 }
 
