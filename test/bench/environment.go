@@ -24,6 +24,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -98,10 +99,26 @@ func (env *environment) install(ctx context.Context) error {
 		return err
 	}
 	env.function.CountOnly()
-	if _, err := env.RegisterFunction(ctx, functionName, env.function.Target()); err != nil {
+	if err := env.registerDedicatedFunction(ctx, functionName, env.function.Target()); err != nil {
 		return err
 	}
 	return env.define(ctx, "Measured", nil)
+}
+
+// registerDedicatedFunction gives the function's revision its own endpoint, as the package manager
+// does. Otherwise the operator would expire all responses two minutes later, whatever their TTL.
+func (env *environment) registerDedicatedFunction(ctx context.Context, name, target string) error {
+	created, err := env.RegisterFunction(ctx, name, target)
+	if err != nil {
+		return err
+	}
+	for _, obj := range created {
+		if revision, ok := obj.(*pkgv1.FunctionRevision); ok {
+			revision.Status.RevisionEndpoint = revision.Status.Endpoint
+			return env.Admin.Status().Update(ctx, revision)
+		}
+	}
+	return fmt.Errorf("function %s has no revision", name)
 }
 
 // define creates an XRD with the labels, and its Composition.
@@ -143,7 +160,8 @@ func (env *environment) operator(binary string) *subject {
 			if err != nil {
 				return nil, err
 			}
-			return env.startOperator(binary, cfg)
+			// The baseline controller renews no responses, so the operator must not either.
+			return env.startOperator(binary, cfg, "--default-response-ttl=4h")
 		},
 	}
 }
@@ -154,7 +172,7 @@ func (env *environment) startOperator(binary string, cfg *rest.Config, flags ...
 		return nil, err
 	}
 	flags = append(flags, "--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace,
-		"--leader-elect", "--default-response-ttl=4h", "--health-probe-bind-address=0")
+		"--leader-elect", "--health-probe-bind-address=0")
 	return startProcess(filepath.Join(env.dir, "operator.log"), binary, flags...)
 }
 

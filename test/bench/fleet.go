@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -24,6 +25,11 @@ const (
 	batchSize = 500
 	// batchInterval is the time between scrapes while the fleet grows. Each scrape visits every XR.
 	batchInterval = 2 * time.Second
+	// setting names the ConfigMap that the first settingXRs XRs of each shard require.
+	setting    = "setting"
+	settingXRs = 20
+	// settingInterval lets renewals occupy the workers again between two changes of the setting.
+	settingInterval = 5 * time.Second
 )
 
 // fleetSample holds the measurements at one fleet size.
@@ -33,6 +39,10 @@ type fleetSample struct {
 	restarted memorySample
 	// restart is the time from starting the process until it has reconciled every XR.
 	restart, restartCPU time.Duration
+	// restCPU is the operator's CPU usage at rest, in millicores.
+	restCPU float64
+	// changeDelay is the median time until a change of the setting has reached its XRs.
+	changeDelay time.Duration
 }
 
 func (s fleetSample) peak() float64 { return max(s.composed.peak, s.restarted.peak) }
@@ -53,6 +63,11 @@ func (r *scaleRun) measureFleet(ctx context.Context) error {
 	shards, err := r.newShards(ctx)
 	if err != nil {
 		return err
+	}
+	for _, s := range shards {
+		if err := s.createConfigMap(ctx, setting, setting, nil); err != nil {
+			return err
+		}
 	}
 	deadline := time.Now().Add(r.fleetLimit)
 	for _, count := range r.fleetSizes {
@@ -102,7 +117,7 @@ func withShards(ctx context.Context, b build, shards []*fleetShard, action func(
 	return s.withOperator(ctx, b, s.config, func(op *monitoredOperator) error {
 		s.op = op
 		if len(s.samples) > 0 {
-			if err := s.measureRestart(ctx, &s.samples[len(s.samples)-1]); err != nil {
+			if err := s.measureSize(ctx, &s.samples[len(s.samples)-1]); err != nil {
 				return err
 			}
 		}
@@ -118,13 +133,21 @@ func (r *scaleRun) fleetName(name string) string {
 // fleetName qualifies the name with the shard and the size of its part.
 func (s *fleetShard) fleetName(name string) string { return s.scaleRun.fleetName(name) + s.suffix }
 
+func (r *scaleRun) fleetSpec(index int) map[string]any {
+	spec := map[string]any{"composes": int64(r.fleetWidth), "fields": int64(r.fleetFields)}
+	if index < settingXRs {
+		spec["requires"] = []any{setting}
+	}
+	return spec
+}
+
 // createBatches adds at least one batch to each shard, and stops at count XRs in total or at the deadline.
 func (r *scaleRun) createBatches(ctx context.Context, shards []*fleetShard, count int, deadline time.Time) error {
 	began, part := time.Now(), (count+len(shards)-1)/len(shards)
 	for {
 		previous := shards[0].created
 		for _, s := range shards {
-			if err := s.createUpTo(ctx, min(part, previous+batchSize), r.fleetWidth); err != nil {
+			if err := s.createUpTo(ctx, min(part, previous+batchSize), r.fleetSpec); err != nil {
 				return err
 			}
 		}
@@ -152,7 +175,10 @@ func (r *scaleRun) measureGrowth(ctx context.Context, shards []*fleetShard, coun
 		return err
 	}
 	for _, s := range shards {
-		if err := s.growTo(ctx, s.op, s.created, r.fleetWidth); err != nil { // only waits
+		if err := s.op.waitTracked(ctx, s.created, r.fleetWidth); err != nil {
+			return err
+		}
+		if err := s.op.waitOnlyPeriodic(ctx); err != nil {
 			return err
 		}
 	}
@@ -182,6 +208,27 @@ func (r *scaleRun) measureGrowth(ctx context.Context, shards []*fleetShard, coun
 	return nil
 }
 
+// measureSize completes the sample with a process that has just started.
+func (s *fleetShard) measureSize(ctx context.Context, sample *fleetSample) (err error) {
+	if err := s.measureRestart(ctx, sample); err != nil {
+		return err
+	}
+	if err := s.measureRest(ctx, sample); err != nil {
+		return err
+	}
+	if err := s.measureChangeDelay(ctx, sample); err != nil {
+		return err
+	}
+	if sample.restarted, err = s.reportMemory(ctx, "restarted"); err != nil {
+		return err
+	}
+	if s.op.build != s.builds[0] {
+		return nil
+	}
+	// Written at every size, so that an interrupted run leaves its results.
+	return writeSizing(s.scaleOptions, s.suffix, s.samples)
+}
+
 func (s *fleetShard) measureRestart(ctx context.Context, sample *fleetSample) error {
 	op := s.op
 	err := op.profileCPU(ctx, s.fleetName("restarted"), func() error {
@@ -189,7 +236,7 @@ func (s *fleetShard) measureRestart(ctx context.Context, sample *fleetSample) er
 			return err
 		}
 		sample.restart = time.Since(op.started)
-		return op.waitIdle(ctx)
+		return nil
 	})
 	cpu, cpuErr := op.cpu()
 	m, scrapeErr := op.scrape(ctx)
@@ -201,11 +248,52 @@ func (s *fleetShard) measureRestart(ctx context.Context, sample *fleetSample) er
 	s.figure(op.build, s.fleetName("restart_cpu"), cpu.Seconds(), "s")
 	// The restart times of two builds are comparable only if neither rewrites the fleet.
 	s.figure(op.build, s.fleetName("restart_applies"), m.sum("crosswatch_api_requests_total", `reason="apply"`), "requests")
-	if sample.restarted, err = s.reportMemory(ctx, "restarted"); err != nil || op.build != s.builds[0] {
+	return nil
+}
+
+// measureRest reports the cost of renewing expired responses while no object changes.
+func (s *fleetShard) measureRest(ctx context.Context, sample *fleetSample) error {
+	op := s.op
+	before, beforeErr := op.scrape(ctx)
+	began := time.Now()
+	restErr := op.profileCPU(ctx, s.fleetName("rest"), func() error { return sleep(ctx, s.fleetRest) })
+	after, afterErr := op.scrape(ctx)
+	elapsed := time.Since(began).Seconds()
+	if err := errors.Join(beforeErr, restErr, afterErr); err != nil {
 		return err
 	}
-	// Written at every size, so that an interrupted run leaves its results.
-	return writeSizing(s.out, s.suffix, s.fleetWidth, s.samples)
+	increase := func(name string) float64 { return after.sum(name, "") - before.sum(name, "") }
+	cpuMilliseconds := 1000 * increase("process_cpu_seconds_total")
+	renewals := increase("crosswatch_reconciles_total")
+	sample.restCPU = cpuMilliseconds / elapsed
+	s.figure(op.build, s.fleetName("rest_cpu"), sample.restCPU, "millicores")
+	s.figure(op.build, s.fleetName("rest_renewals"), renewals/elapsed, "XRs/s")
+	s.figure(op.build, s.fleetName("rest_backlog"), after.sum("workqueue_depth", ""), "XRs")
+	// With fewer renewals, the CPU time of the idle process would distort the quotient.
+	if renewals >= float64(sample.xrs)/10 {
+		s.figure(op.build, s.fleetName("rest_cpu_per_renewal"), cpuMilliseconds/renewals, "ms")
+	}
+	return nil
+}
+
+// measureChangeDelay changes the setting while the other XRs only renew their responses.
+func (s *fleetShard) measureChangeDelay(ctx context.Context, sample *fleetSample) error {
+	var delays []time.Duration
+	for range s.rounds {
+		if err := sleep(ctx, settingInterval); err != nil {
+			return err
+		}
+		delay, err := s.timeChange(ctx, setting, min(settingXRs, sample.xrs))
+		if err != nil {
+			return err
+		}
+		delays = append(delays, delay)
+	}
+	slices.Sort(delays)
+	sample.changeDelay = quantile(delays, 50)
+	s.figure(s.op.build, s.fleetName("change_delay"), milliseconds(sample.changeDelay), "ms")
+	s.figure(s.op.build, s.fleetName("change_delay_max"), milliseconds(slices.Max(delays)), "ms")
+	return nil
 }
 
 func (s *fleetShard) reportMemory(ctx context.Context, phase string) (memorySample, error) {

@@ -29,6 +29,7 @@ const (
 func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	xr := functions.XR(req)
 	rsp := respond.To(req)
+	respond.TTL(rsp, sdkTTL)
 	spec, _ := respond.Observed(req)["spec"].(map[string]any)
 	shown, measure := map[string]any{}, "none"
 	wanted, _ := spec["requires"].([]any)
@@ -52,8 +53,12 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 	if n, ok := spec["composes"].(float64); ok {
 		count = int(n)
 	}
+	fields, _ := spec["fields"].(float64)
 	for i := range count {
 		data := map[string]any{"size": "constant"}
+		for field := 1; field < int(fields); field++ {
+			data["field-"+strconv.Itoa(field)] = fmt.Sprintf("%s-%d-value-%d", xr.Name, i, field)
+		}
 		if i == 0 {
 			data["size"] = measure
 		}

@@ -46,6 +46,9 @@ func (r *scaleRun) withOperator(ctx context.Context, b build, cfg *rest.Config, 
 		return err
 	}
 	flags := append([]string{"--metrics-bind-address=" + metricsAddress, "--pprof-bind-address=" + pprofAddress}, r.flags...)
+	if r.ttl != sdkTTL {
+		flags = append(flags, "--default-response-ttl="+r.ttl.String())
+	}
 	p, err := r.startOperator(b.path, cfg, flags...)
 	if err != nil {
 		return err
@@ -117,6 +120,14 @@ func (op *monitoredOperator) waitIdle(ctx context.Context) error {
 		previous := reconciles
 		reconciles = m.sum("crosswatch_reconciles_total", "")
 		return reconciles == previous && m.sum("controller_runtime_active_workers", "") == 0
+	})
+}
+
+// waitOnlyPeriodic waits until all queued reconciles are periodic. A large fleet is never idle,
+// because its responses keep expiring.
+func (op *monitoredOperator) waitOnlyPeriodic(ctx context.Context) error {
+	return op.waitMetrics(ctx, scrapeInterval, "the queued changes", func(m metrics) bool {
+		return m.sum("workqueue_depth", "") == m.sum("workqueue_depth", `priority="-200"`)
 	})
 }
 

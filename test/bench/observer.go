@@ -34,7 +34,7 @@ type statusObserver struct {
 
 // observe watches the subject's objects until ctx is canceled.
 func (env *environment) observe(ctx context.Context, s *subject) (*statusObserver, error) {
-	list, err := env.objects(s).List(ctx, metav1.ListOptions{})
+	list, err := env.objects(s).List(ctx, metav1.ListOptions{Limit: 1})
 	if err != nil {
 		return nil, err
 	}

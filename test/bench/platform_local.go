@@ -180,7 +180,7 @@ func (l *localPlatform) stop(context.Context) error { return l.engine.stop() }
 
 func (l *localPlatform) start(ctx context.Context) error { return l.startEngine(ctx) }
 
-// startEngine starts the operator. Unlike the other benchmarks, it does not extend response TTLs.
+// startEngine starts the operator.
 func (l *localPlatform) startEngine(ctx context.Context, flags ...string) error {
 	cfg, err := l.local.OperatorConfig(ctx)
 	if err != nil {

@@ -44,8 +44,11 @@ type scaleOptions struct {
 	workloads        []string
 	fleetSizes       []int // ascending
 	fleetWidth       int
+	fleetFields      int
 	fleetShards      int
 	fleetLimit       time.Duration
+	fleetRest        time.Duration
+	ttl              time.Duration
 	selectionXRs     int
 	selectionObjects int
 	wideResources    int
@@ -61,19 +64,25 @@ func parseScaleOptions(args []string) (*scaleOptions, error) {
 	names := flags.String("workloads", defaultWorkloads, "Comma-separated workloads to run.")
 	sizes := flags.String("xrs", "2000,6000,20000", "Comma-separated, ascending XR counts at which the fleet is measured.")
 	flags.IntVar(&o.fleetWidth, "width", 10, "Composed resources per XR of the fleet.")
+	flags.IntVar(&o.fleetFields, "fields", 1, "Data fields per composed resource of the fleet.")
 	flags.IntVar(&o.fleetShards, "shards", 1, "Number of shards. Each has one XRD with an equal part of the fleet.")
 	flags.DurationVar(&o.fleetLimit, "limit", 12*time.Hour, "Time after which the fleet stops growing, and is measured at the size reached.")
+	flags.DurationVar(&o.fleetRest, "rest", 2*sdkTTL, "Time for which the fleet is measured at rest.")
+	flags.DurationVar(&o.ttl, "ttl", sdkTTL, "TTL of function responses. Any other value than the default sets the operator's --default-response-ttl.")
 	flags.IntVar(&o.selectionXRs, "selection-xrs", 200, "Number of XRs that share the selection.")
 	flags.IntVar(&o.selectionObjects, "selection-objects", 1000, "Number of objects in the selection.")
 	flags.IntVar(&o.wideResources, "wide-resources", 200, "Composed resources of the wide XR.")
-	flags.IntVar(&o.rounds, "rounds", 3, "Number of measured changes in the selection and wide workloads.")
+	flags.IntVar(&o.rounds, "rounds", 3, "Number of measured changes in the selection, wide and fleet workloads.")
 	flags.StringVar(&o.out, "out", "bin/scale", "Directory for the fleet's sizing table and plots.")
 	flags.StringVar(&o.profiles, "profiles", "", "Directory for CPU and heap profiles. If empty, none are recorded.")
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
-	if min(o.fleetWidth, o.fleetShards, o.selectionXRs, o.selectionObjects, o.wideResources, o.rounds) < 1 {
+	if min(o.fleetWidth, o.fleetFields, o.fleetShards, o.selectionXRs, o.selectionObjects, o.wideResources, o.rounds) < 1 {
 		return nil, errors.New("all counts must be at least 1")
+	}
+	if min(o.fleetRest, o.ttl) <= 0 {
+		return nil, errors.New("--rest and --ttl must be positive")
 	}
 	o.builds = []build{{path: *operator}}
 	if *before != "" {
@@ -119,6 +128,7 @@ func runScale(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	fmt.Printf("figure response_ttl=%g s\n", o.ttl.Seconds())
 	for _, name := range o.workloads {
 		if err := runWorkload(ctx, o, name); err != nil {
 			return fmt.Errorf("workload %s: %w", name, err)
@@ -155,8 +165,9 @@ func (r *scaleRun) figure(b build, name string, value float64, unit string) {
 }
 
 // growTo creates XRs until count exist, and waits until the operator has reconciled all of them.
-func (r *scaleRun) growTo(ctx context.Context, op *monitoredOperator, count, width int, requires ...any) error {
-	if err := r.createUpTo(ctx, count, width, requires...); err != nil {
+func (r *scaleRun) growTo(ctx context.Context, op *monitoredOperator, count, width int, requirement string) error {
+	spec := map[string]any{"composes": int64(width), "requires": []any{requirement}}
+	if err := r.createUpTo(ctx, count, func(int) map[string]any { return spec }); err != nil {
 		return err
 	}
 	if err := op.waitTracked(ctx, count, width); err != nil {
@@ -165,18 +176,14 @@ func (r *scaleRun) growTo(ctx context.Context, op *monitoredOperator, count, wid
 	return op.waitIdle(ctx)
 }
 
-// createUpTo creates XRs until count exist.
-func (r *scaleRun) createUpTo(ctx context.Context, count, width int, requires ...any) error {
+// createUpTo creates XRs until count exist. specOf receives the index of each XR.
+func (r *scaleRun) createUpTo(ctx context.Context, count int, specOf func(int) map[string]any) error {
 	if err := r.waitServed(ctx, r.subject); err != nil {
 		return err
-	}
-	spec := map[string]any{"composes": int64(width)}
-	if len(requires) > 0 {
-		spec["requires"] = requires
 	}
 	first := r.created
 	r.created = count
 	return r.each(count-first, func(_ string, i int) error {
-		return r.create(ctx, r.subject, "xr-"+strconv.Itoa(first+i), spec)
+		return r.create(ctx, r.subject, "xr-"+strconv.Itoa(first+i), specOf(first+i))
 	})
 }

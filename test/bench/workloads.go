@@ -150,9 +150,18 @@ func (r *scaleRun) measureChanges(ctx context.Context, op *monitoredOperator, na
 	})
 }
 
-// propagate changes a requirement and waits until the operator is idle. It returns the time until
-// the last XR reported the change in its status, which follows the applies of composed resources.
+// propagate is timeChange for a requirement of all XRs. It also waits until the operator is idle.
 func (r *scaleRun) propagate(ctx context.Context, op *monitoredOperator, requirement string) (time.Duration, error) {
+	latency, err := r.timeChange(ctx, requirement, r.created)
+	if err != nil {
+		return 0, err
+	}
+	return latency, op.waitIdle(ctx)
+}
+
+// timeChange changes a requirement. It returns the time until the last dependent XR reported the
+// change in its status, which follows the applies of composed resources.
+func (r *scaleRun) timeChange(ctx context.Context, requirement string, dependents int) (time.Duration, error) {
 	ctx, stopObserver := context.WithCancel(ctx)
 	defer stopObserver()
 	observer, err := r.observe(ctx, r.subject)
@@ -164,11 +173,11 @@ func (r *scaleRun) propagate(ctx context.Context, op *monitoredOperator, require
 	if err != nil {
 		return 0, err
 	}
-	latencies, err := observer.latencies(ctx, at, r.created)
+	latencies, err := observer.latencies(ctx, at, dependents)
 	if err != nil {
 		return 0, err
 	}
-	return slices.Max(latencies), op.waitIdle(ctx)
+	return slices.Max(latencies), nil
 }
 
 func (r *scaleRun) createConfigMap(ctx context.Context, name, label string, data map[string]string) error {
