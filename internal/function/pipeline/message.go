@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 
-	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -122,12 +121,20 @@ type Response struct {
 }
 
 // NewResponse decodes a response, except for its context. The operator only passes that on, and it
-// can be large: function-go-templating copies all required resources into it.
+// can be large: function-go-templating copies all required resources into it. The objects of the
+// desired resources also stay encoded; see parseDesired.
 func NewResponse(encoded []byte) (*Response, error) {
 	content, rest, hasContext := cutField(encoded, responseContext)
 	r := &Response{message: &fnv1.RunFunctionResponse{}, encoded: rest}
-	if err := proto.Unmarshal(rest, r.message); err != nil {
+	desired, others, hasDesired := cutField(rest, responseDesired)
+	if err := proto.Unmarshal(others, r.message); err != nil {
 		return nil, fmt.Errorf("cannot decode the response: %w", err)
+	}
+	if hasDesired {
+		var err error
+		if r.message.Desired, err = parseDesired(desired); err != nil {
+			return nil, fmt.Errorf("cannot decode the response's desired state: %w", err)
+		}
 	}
 	if !hasContext {
 		return r, nil
@@ -136,13 +143,13 @@ func NewResponse(encoded []byte) (*Response, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot decode the response's context: %w", err)
 	}
-	r.encoded = protowire.AppendBytes(protowire.AppendTag(rest, responseContext, protowire.BytesType), sorted)
+	r.encoded = appendField(rest, responseContext, sorted)
 	r.message.Context = encodedStruct(r.encoded[len(r.encoded)-len(sorted):])
 	return r, nil
 }
 
-// Message returns the decoded response without copying it. Like a result of AsStruct, its context is
-// readable only after marshaling and unmarshaling.
+// Message returns the decoded response without copying it. Like a result of AsStruct, its context and
+// the objects of its desired resources are readable only after marshaling and unmarshaling.
 func (r *Response) Message() *fnv1.RunFunctionResponse { return r.message }
 
 // Encoded returns the wire format, with the keys of the context in order. It must not be modified.

@@ -122,6 +122,10 @@ func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 		desired = cmp.Or(result.Response.GetDesired(), &fnv1.State{})
 		pipelineContext = result.Response.GetContext()
 	}
+	desired, err := decodeObjects(desired)
+	if err != nil {
+		return out, fmt.Errorf("pipeline: %w", err)
+	}
 	if err := validateDesired(desired); err != nil {
 		return out, fmt.Errorf("pipeline: %w", err)
 	}

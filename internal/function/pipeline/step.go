@@ -46,7 +46,8 @@ type Step struct {
 
 // A StepResult is the outcome of a step's final call.
 type StepResult struct {
-	// Response has not been validated, and may contain a fatal result.
+	// Response has not been validated, and may contain a fatal result. Parts of it are still
+	// encoded; see Response.Message.
 	Response *fnv1.RunFunctionResponse
 
 	// Requirements lists, sorted, the requirements of the final request and of its response. Those
