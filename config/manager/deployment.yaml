@@ -95,8 +95,7 @@ spec:
           timeoutSeconds: 5
         # Memory usage grows with the number of XRs and watched objects. A restart does not reduce
         # it, so a limit that is too low causes a crash loop. There is no CPU limit, because
-        # throttling would delay reconciles. With ten small resources per XR, the request covers about
-        # 4,000 XRs and the limit an estimated 40,000. See docs/operate/scaling.md.
+        # throttling would delay reconciles. To size the requests, see docs/operate/scaling.md.
         resources:
           requests:
             cpu: 100m
