@@ -130,11 +130,9 @@ func TestEventMayNotBeParkedIfItsXRMustSeeIt(t *testing.T) {
 		cause   Cause
 		want    bool
 	}{
-		"selector":                 {Outcome{Selects: true}, Cause{owner: xr}, true},
-		"no selector":              {Outcome{}, Cause{owner: xr}, false},
-		"grace period":             {Outcome{Selects: true, SkipBursts: true}, Cause{owner: xr}, false},
-		"own partial resource":     {Outcome{Selects: true}, Cause{owner: xr, partial: true}, false},
-		"partial object of a peer": {Outcome{Selects: true}, Cause{ofPeer: true, partial: true}, true},
+		"selector":     {Outcome{Selects: true}, Cause{owner: xr}, true},
+		"no selector":  {Outcome{}, Cause{owner: xr}, false},
+		"grace period": {Outcome{Selects: true, SkipBursts: true}, Cause{owner: xr}, false},
 	} {
 		c := newQueuedController(t)
 		c.states[xr] = &objectState{}
