@@ -255,7 +255,7 @@ func (f *fixture) Circuit() engine.Circuit                       { return f.circ
 func (f *fixture) Turns() *turnTaker                             { return f.turns }
 func (f *fixture) Priority() priority.Level                      { return f.priority }
 func (f *fixture) CallPriority() priority.Level                  { return f.priority }
-func (f *fixture) FirstStart() time.Time                         { return f.clock.Now() }
+func (f *fixture) FirstStart() time.Time                         { return time.Now() }
 func (f *fixture) SetDeadline(delay time.Duration)               { f.deadline = delay }
 func (f *fixture) Postpone(delay time.Duration)                  { f.postponed = delay }
 func (f *fixture) ThrottleDelay() time.Duration                  { return f.circuit.Wait }

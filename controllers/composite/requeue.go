@@ -33,6 +33,9 @@ const conflictRetryDelay = 100 * time.Millisecond
 // did not fail, so it neither logs an error nor backs off until report.StatusGracePeriod has passed.
 const busyRetryDelay = 2 * time.Second
 
+// maxPostponement limits the delay between two attempts of a periodic reconcile, before jitter.
+const maxPostponement = 30 * time.Second
+
 // minRequeueDelay is the lower bound for response TTLs and poll intervals, so that a function or a
 // user cannot keep a worker busy.
 const minRequeueDelay = time.Second
@@ -62,8 +65,10 @@ func retry(handle reconcileHandle, results *model.Results, o report.Outcome) (_ 
 	needsBackoff := o.Err != nil && !report.IsOnlyWatchErrors(o.Err)
 	switch {
 	case o.Ending == report.Deferred && function.IsPostponed(o.Err):
-		// A retry would turn a backlog of periodic work into bulk work.
-		handle.Postpone(wait.Jitter(busyRetryDelay, 1))
+		// A retry would turn a backlog of periodic work into bulk work. The delay grows with the wait,
+		// because a whole fleet can wait for a function that hangs.
+		delay := min(busyRetryDelay+time.Since(handle.FirstStart())/4, maxPostponement)
+		handle.Postpone(wait.Jitter(delay, 1))
 		return reconcile.Result{}, true, nil
 	case o.Ending == report.Deferred && needsBackoff:
 		return queue.Requeue(wait.Jitter(busyRetryDelay, 1), priority.Bulk), true, nil

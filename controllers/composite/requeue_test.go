@@ -115,7 +115,7 @@ func TestReconcileRecoversFromStaleCache(t *testing.T) {
 func TestPostponedRenewalIsNeitherRetriedNorReported(t *testing.T) {
 	f := newFixture(t)
 	f.mustReconcile(t)
-	f.runErr = &function.CallError{Function: "f", Throttled: true, Periodic: true}
+	f.runErr = &function.CallError{Function: "f", Postponed: true}
 	for range 3 {
 		if result := f.mustReconcile(t); !result.IsZero() || f.postponed < busyRetryDelay {
 			t.Errorf("got the result %+v, and a postponement of %s", result, f.postponed)

@@ -174,7 +174,7 @@ func (c *Connections) errorFor(ctx context.Context, function string, at target, 
 		return fmt.Errorf("function %q at %s: %w", function, at.endpoint, ctx.Err())
 	default:
 		cause := c.explainFailure(ctx, function, at, callErr)
-		return &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled, Periodic: callErr.periodic}
+		return &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled, Postponed: callErr.postponed}
 	}
 }
 

@@ -29,15 +29,15 @@ type CallError struct {
 	// Throttled is true if the call was not sent because too many are pending. The function may be
 	// healthy, so the caller should retry before it reports the error.
 	Throttled bool
-	// Periodic is true if a throttled call had that priority.
-	Periodic bool
+	// Postponed is true if the call was periodic, and was not sent.
+	Postponed bool
 }
 
 // IsPostponed reports whether err is that of a periodic call for which a function had no capacity.
-// Nothing has failed and no change is waiting, so the caller should repeat it without reporting it.
+// No call of this XR has failed and no change is waiting, so the caller should repeat it in silence.
 func IsPostponed(err error) bool {
 	call, ok := errors.AsType[*CallError](err)
-	return ok && call.Throttled && call.Periodic
+	return ok && call.Postponed
 }
 
 // Error returns the function, endpoint and cause.
@@ -55,7 +55,7 @@ type callError struct {
 	// timedOut is true if the deadline passed without any response.
 	timedOut bool
 	// These correspond to the fields of CallError.
-	throttled, periodic bool
+	throttled, postponed bool
 }
 
 // clientError describes an error of the gRPC client by its code, because gRPC's text varies.

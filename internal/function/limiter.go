@@ -77,7 +77,6 @@ type verdict int
 const (
 	keepWaiting verdict = iota
 	reject
-	postpone // a periodic call, before its reconcile times out
 	admit
 	admitReserved // beyond the limits, as the only call of its tenant
 	admitProbe    // to find out whether a hung function has recovered
@@ -202,13 +201,13 @@ func (l *limiter) dispatchLocked() {
 	for _, p := range l.orderLocked() {
 		p.verdict = l.decide(p, current, ahead)
 		if p.verdict == keepWaiting && l.isOutOfTime(p) {
-			p.verdict = postpone
+			p.verdict = reject
 		}
 		if p.verdict == keepWaiting {
 			ahead = append(ahead, p)
 			continue
 		}
-		if p.verdict != reject && p.verdict != postpone {
+		if p.verdict != reject {
 			l.startLocked(p, current)
 			current = l.loadLocked()
 		}
@@ -364,7 +363,7 @@ func (l *limiter) rejection(p *permit) *callError {
 	return &callError{
 		code:      codes.Unavailable,
 		cause:     "the call was not sent, because too many calls for other XRs are waiting for a response",
-		throttled: !l.failing || p.verdict == postpone, // until a call fails, the function may only be slow
-		periodic:  p.priority == priority.Periodic,
+		throttled: !l.failing, // until a call fails, the function may only be slow
+		postponed: p.priority == priority.Periodic,
 	}
 }

@@ -84,7 +84,7 @@ func TestPeriodicCallIsPostponedBeforeItsReconcileTimesOut(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*DefaultCallTimeout+time.Minute)
 		defer cancel()
 		_, rejected := f.limiter.acquire(WithOrigin(ctx, periodicOrigin("0")))
-		if rejected == nil || !rejected.throttled || !rejected.periodic || ctx.Err() != nil {
+		if rejected == nil || !rejected.postponed || ctx.Err() != nil {
 			t.Errorf("got the rejection %+v, and the reconcile's error %v", rejected, ctx.Err())
 		}
 	})
@@ -117,5 +117,21 @@ func TestPeriodicCallsUseAsMuchIdleCapacityAsBulkCalls(t *testing.T) {
 				t.Errorf("with %d slots, periodic calls took %s, and bulk calls %s", slots, periodic, bulk)
 			}
 		}
+	})
+}
+
+func TestHangingCallsOfOtherXRsFailNoRenewal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := &limiterDriver{limiter: newLimiter(testLimit, testDeadline)}
+		d.call(t, testDeadline, timeoutError())
+		d.calls.Wait()
+		d.callN(t, 2*testLimit, testDeadline, timeoutError())
+		<-time.After(2 * minOverdueAfter)
+		healthy := periodicOrigin("")
+		healthy.XR = "healthy"
+		if _, rejected := d.acquire(WithOrigin(t.Context(), healthy)); rejected == nil || !rejected.postponed {
+			t.Errorf("got the rejection %+v", rejected)
+		}
+		d.calls.Wait()
 	})
 }
