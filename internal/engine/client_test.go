@@ -17,6 +17,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 	"github.com/crosswatch-io/crosswatch/test/framework/enginetest"
 )
 
@@ -25,7 +26,9 @@ func TestWritesOfBulkWorkCauseBulkWork(t *testing.T) {
 		fx := enginetest.New(t, admin)
 		ns := fx.Namespace()
 		isBulk := make(chan bool, 10)
-		fx.StartWith("children", configMaps, func(c *engine.Controller, xr types.NamespacedName) { isBulk <- c.Begin(xr).IsBulk() })
+		fx.StartWith("children", configMaps, func(c *engine.Controller, xr types.NamespacedName) {
+			isBulk <- c.Begin(xr).CallPriority() == priority.Bulk
+		})
 		fx.WaitForState(configMaps, watch.Active)
 		expect := func(write string, err error, want bool) {
 			t.Helper()
@@ -76,7 +79,7 @@ func TestRetryAfterAnErrorIsBulkWork(t *testing.T) {
 		options.Reconciler = func(c *engine.Controller) reconcile.Reconciler {
 			return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 				select {
-				case isBulk <- c.Begin(req.NamespacedName).IsBulk():
+				case isBulk <- c.Begin(req.NamespacedName).CallPriority() == priority.Bulk:
 				case <-ctx.Done():
 				}
 				return reconcile.Result{}, errors.New("the function failed")
