@@ -96,6 +96,23 @@ func TestDeadlineRaisesARenewalOnlyWhenItExpires(t *testing.T) {
 	})
 }
 
+func TestRenewalIsNotPostponedPastItsDeadline(t *testing.T) {
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		f.AddAfter(requestOf("xr"), time.Second)
+		f.renew(0, "xr")
+		f.expect("xr")
+		f.Postpone(keyOf("xr"), time.Minute)
+		f.Done(requestOf("xr"))
+		f.expectAfter(time.Second, "xr")
+		f.expectCalls("xr", priority.Bulk)
+
+		// The deadline shortens only one delay.
+		f.Postpone(keyOf("xr"), time.Minute)
+		f.Done(requestOf("xr"))
+		f.expectAfter(time.Minute, "xr")
+	})
+}
+
 func TestPostponedRenewalKeepsItsAgeAndItsDeadline(t *testing.T) {
 	withQueue(t, Config{Workers: 1}, func(f *fixture) {
 		began := time.Now()

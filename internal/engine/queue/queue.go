@@ -380,6 +380,9 @@ func (q *Queue) Postpone(key types.NamespacedName, delay time.Duration) {
 	q.withRunning(key, func(it *item) {
 		again := it.running.request
 		again.due = time.Now().Add(delay)
+		if again.priority == priority.Periodic { // Other requests can have a deadline that they have met.
+			again.due = earliest(again.due, again.deadline)
+		}
 		again.imminent = false
 		q.repeatLocked(it, again)
 	})
