@@ -173,8 +173,8 @@ const exploreTemplate = `export KUBECONFIG=%s
 export PATH=%s:$PATH
 kubectl get dependencywatchstatus
 kubectl get inferenceclusters
-kubectl crosswatch why modeldeployment/chat -n team-a --limit=2
 kubectl label inferencecluster west ready=false --overwrite
+kubectl crosswatch why modeldeployment/chat -n team-a | grep Trigger
 kubectl get modelreplicas -A --watch
 tail -f %s
 
@@ -184,8 +184,8 @@ You can run these commands now. Press Ctrl-C to stop the demo.
 // explore keeps the demo running until the user interrupts it or a component fails.
 func (d *demo) explore(ctx context.Context) error {
 	fmt.Printf(exploreTemplate, d.plane.Kubeconfig(), d.path(), d.operatorLog())
-	if err := d.prepareTutorial(ctx); err != nil {
-		d.abort(err)
+	if err := d.prepareTutorial(ctx); err != nil && ctx.Err() == nil {
+		fmt.Printf("The demo cannot prepare the tutorial: %v\nThe commands above still work. To try again, restart the demo.\n", err)
 	}
 	<-ctx.Done()
 	select {
