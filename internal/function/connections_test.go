@@ -492,7 +492,7 @@ func TestCallWithoutAnEndpoint(t *testing.T) {
 		"NoFunction":  {install: func(*fakefunction.Installed) {}, want: `function "f": no Function of that name is installed`},
 		"NoRevision":  {install: func(i *fakefunction.Installed) { i.Add("f", nil) }, want: `function "f": it has no active FunctionRevision`},
 		"NoEndpoint":  {install: func(i *fakefunction.Installed) { i.Revise("f", 1, "") }, want: `function "f": its FunctionRevision "f-1" has no endpoint yet`},
-		"Development": {install: func(i *fakefunction.Installed) { i.Development("f", "localhost:1") }, want: `function "f": it is annotated to run on a development server; start the operator with --allow-development-functions to call it there`},
+		"Development": {install: func(i *fakefunction.Installed) { i.Development("f", "localhost:1") }, want: `function "f": it is annotated to run on a development server, which the operator calls only with --allow-development-functions, and which the plugin cannot call`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

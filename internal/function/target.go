@@ -89,7 +89,7 @@ func (c *Connections) installedTarget(ctx context.Context, function string) (tar
 func noActiveRevision(fn *pkgv1.Function) error {
 	switch {
 	case DevelopmentTarget(fn) != "":
-		return errors.New("it is annotated to run on a development server; start the operator with --allow-development-functions to call it there")
+		return errors.New("it is annotated to run on a development server, which the operator calls only with --allow-development-functions, and which the plugin cannot call")
 	case fn.Spec.Package == "" && len(fn.Status.ExternalRevisionRefs) > 0:
 		return errors.New("functionRef cannot call a revision that was installed by digest: set the Function's spec.package, or name the digest in the step")
 	default:
