@@ -140,7 +140,7 @@ func require(rsp *fnv1.RunFunctionResponse, requirements any) error {
 func render(text string, req *fnv1.RunFunctionRequest) ([]map[string]any, error) {
 	parsed, err := template.New("input").Funcs(helpers).Option("missingkey=error").Parse(text)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the template: %w", err)
+		return nil, fmt.Errorf("this stand-in for function-go-templating cannot read the template (see docs/start/demo.md): %w", err)
 	}
 	raw, err := protojson.Marshal(req)
 	if err != nil {
