@@ -122,9 +122,10 @@ func Schedule(e Event, now, followUntil time.Time) Decision {
 // isRoutine reports whether a bulk event may wait while other XRs allocate.
 //
 // In a scheduler, each XR selects the replicas of all others, so each allocation enqueues every XR.
-// Reconciling them at once is wasted work, because the next allocation enqueues them again. Only two
-// kinds of event can wait for that: a change to a peer, and the XR's own status or write. A change to
-// the XR's resources cannot, because it may be short-lived, like a Job that succeeds and is removed.
+// Reconciling them at once is wasted work, because the next allocation enqueues them again. The queue
+// therefore delays a change to another XR's replica (a Peer), and the changes of isOwnChange. It does
+// not delay a change to the XR's resources, which may be short-lived, like a Job that succeeds and is
+// removed.
 func (e Event) isRoutine() bool {
 	return e.MayPark && (e.Change == Peer || e.isOwnChange())
 }
