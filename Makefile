@@ -191,7 +191,7 @@ UNIT   := ./api/... ./cmd/... ./controllers/... ./docs ./examples/... ./hack/...
 test-ci test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
 # make test leaves these simulations of test/sim/scheduling to make test-ci.
-LARGE_FLEETS := ^Test(ArrivalAtALeanFleet|ChangeDoesNotWaitForRenewals|FanOut(Starts|Delays|Through)|NewXRBecomesReadyDuringAFanOut|PlacingAFleet)
+LARGE_FLEETS := ^Test(ArrivalAtALeanFleet|ChangeDoesNotWaitForRenewals|FanOut(Starts|Delays|Through)|NewXRBecomesReadyDuringAFanOut|PlacingAFleet|.*EndlessAllocations)
 
 .PHONY: test
 test: controlplane ## Run the unit tests, the simulated scenarios and the main integration tests.
