@@ -190,13 +190,15 @@ ARGS    = $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
 UNIT   := ./api/... ./cmd/... ./controllers/... ./docs ./examples/... ./hack/... ./internal/... ./webhooks/...
 test-ci test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
-# make test leaves these simulations of test/sim/scheduling to make test-ci.
-LARGE_FLEETS := ^Test(ArrivalAtALeanFleet|ChangeDoesNotWaitForRenewals|FanOut(Starts|Delays|Through)|NewXRBecomesReadyDuringAFanOut|PlacingAFleet|.*EndlessAllocations)
+# make test leaves these simulations to .ci/run. race-packages runs the rollouts, and test-ci the others.
+LARGE_FLEETS     := ArrivalAtALeanFleet|ChangeDoesNotWaitForRenewals|FanOut(Starts|Delays|Through)|NewXRBecomesReadyDuringAFanOut|PlacingAFleet|.*EndlessAllocations
+RANDOM_ROLLOUTS  := PropertiesHoldForAnyOrderOfEvents|RestartAtAnyPointNeverMovesARollout
+LONG_SIMULATIONS := ^Test($(LARGE_FLEETS)|$(RANDOM_ROLLOUTS)|CrashAtEveryWrite)
 
 .PHONY: test
 test: controlplane ## Run the unit tests, the simulated scenarios and the main integration tests.
-	$(GO_TEST) $(UNIT) $(ARGS)
-	$(GO_TEST) -count 1 -tags integration -short -skip '$(LARGE_FLEETS)' ./test/... $(ARGS)
+	$(GO_TEST) -skip '$(LONG_SIMULATIONS)' $(UNIT) $(ARGS)
+	$(GO_TEST) -count 1 -tags integration -short -skip '$(LONG_SIMULATIONS)' ./test/... $(ARGS)
 
 .PHONY: test-ci
 test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to make test and make test-race.
