@@ -15,6 +15,8 @@ import (
 
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
@@ -117,6 +119,7 @@ func failCalls(env *Env, random *rand.Rand) (string, func()) {
 
 // WaitAtRest waits until the operator stops writing. On a simulated cluster it must not write for longer
 // than its longest backoff. On a real one, only a few seconds and the test's own objects count.
+// It ignores the heartbeats of DependencyWatchStatus objects, because a few staggered ones leave no such pause.
 func (env *Env) WaitAtRest() {
 	env.T.Helper()
 	quiet, words := 3*time.Second, []string{OperatorUser, env.Namespace}
@@ -125,17 +128,50 @@ func (env *Env) WaitAtRest() {
 	}
 	log, err := env.Cluster.AuditLog.FromNow()
 	env.Must(err)
+	published := env.lastPublications()
 	since, last := time.Now(), "none"
 	env.Eventually("the operator to stop writing", func() (bool, string) {
 		writes, err := log.Entries(func(e *auditv1.Event) bool {
 			return IsOperatorRequest(e) && e.ObjectRef != nil && faults.Writes(faults.Request{Verb: e.Verb})
 		}, words...)
 		env.Must(err)
+		for _, write := range writes {
+			if isHeartbeat := published.record(write.ObjectRef); !isHeartbeat {
+				since, last = time.Now(), write.Verb+" "+write.RequestURI
+			}
+		}
 		if len(writes) > 0 {
-			since, last = time.Now(), writes[len(writes)-1].Verb+" "+writes[len(writes)-1].RequestURI
 			log, err = log.FromNow()
 			env.Must(err)
 		}
 		return time.Since(since) > quiet, "the last write was " + last
 	})
+}
+
+// publications has the time of the last write to each DependencyWatchStatus, by name.
+type publications map[string]time.Time
+
+func (env *Env) lastPublications() publications {
+	env.T.Helper()
+	statuses := &watchv1alpha1.DependencyWatchStatusList{}
+	env.Must(env.Client.List(env.T.Context(), statuses))
+	published := publications{}
+	for _, status := range statuses.Items {
+		if at := status.Status.LastPublishedTime; at != nil {
+			published[status.Name] = at.Time
+		}
+	}
+	return published
+}
+
+// record notes a write that has just happened, and reports whether the object's heartbeat was due.
+func (p publications) record(object *auditv1.ObjectReference) (isHeartbeat bool) {
+	if object.Resource != "dependencywatchstatuses" {
+		return false
+	}
+	// The publisher rounds its times down to seconds, and the caller sees a write only at its next poll.
+	const tolerance = 10 * time.Second
+	previous, exists := p[object.Name]
+	p[object.Name] = time.Now()
+	return exists && time.Since(previous) > watchstatus.Heartbeat-tolerance
 }
