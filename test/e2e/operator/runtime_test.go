@@ -45,6 +45,8 @@ func newRuntimeEnv(t *testing.T, handlers map[string]functions.Handler, options 
 		o.DisablePackageManager = false
 	})...)
 	k := env.RunKubelet(handlers)
+	// A separate controller issues the operator's certificate, so the Function can be Healthy before it exists.
+	env.WaitUID(framework.RuntimeObject(&corev1.Secret{}, installation.ClientSecret))
 	return env, k, k.Function
 }
 
