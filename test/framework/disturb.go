@@ -16,7 +16,6 @@ import (
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
@@ -148,6 +147,9 @@ func (env *Env) WaitAtRest() {
 	})
 }
 
+// statusHeartbeat is how often the operator rewrites an unchanged DependencyWatchStatus.
+const statusHeartbeat = 5 * time.Minute
+
 // publications has the time of the last write to each DependencyWatchStatus, by name.
 type publications map[string]time.Time
 
@@ -173,5 +175,5 @@ func (p publications) record(object *auditv1.ObjectReference) (isHeartbeat bool)
 	const tolerance = 10 * time.Second
 	previous, exists := p[object.Name]
 	p[object.Name] = time.Now()
-	return exists && time.Since(previous) > watchstatus.Heartbeat-tolerance
+	return exists && time.Since(previous) > statusHeartbeat-tolerance
 }
