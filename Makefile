@@ -315,7 +315,7 @@ demo-check: bin/demo ## Run the demo, check its results and measure propagation 
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo --rounds=20
 
 .PHONY: demo-tutorial
-demo-tutorial: bin/demo ## Run the checks of make demo-check, and then the tutorial's files and commands in the same demo.
+demo-tutorial: bin/demo ## Run the checks of make demo-check, and then the suggested why command and the tutorial in the same demo.
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo $(DEMO_FLAGS) --rounds=20 --tutorial
 
 .PHONY: demo-platform

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -50,7 +51,10 @@ func (d *demo) scheduler() []scene {
 		scenes = append(scenes, scene{"Dependencies, and a preview of deleting cluster west", d.showDependencies()})
 	}
 	if d.tutorial {
-		return append(scenes, scene{"Tutorial", sequence(d.prepareTutorial, d.followTutorial)})
+		return append(scenes,
+			scene{"Suggested commands", d.followSuggestion()},
+			scene{"Tutorial", sequence(d.prepareTutorial, d.followTutorial)},
+		)
 	}
 	if d.rounds == 0 {
 		scenes = append(scenes, scene{"Explore from another terminal", d.explore})
@@ -169,12 +173,18 @@ func (d *demo) showDependencies() action {
 	)
 }
 
+// The demo suggests that the user makes this change, and then asks why the XR was reconciled.
+const (
+	suggestedChange = "kubectl label inferencecluster west ready=false --overwrite"
+	suggestedWhy    = "kubectl crosswatch why modeldeployment/chat -n team-a | grep Trigger"
+)
+
 const exploreTemplate = `export KUBECONFIG=%s
 export PATH=%s:$PATH
 kubectl get dependencywatchstatus
 kubectl get inferenceclusters
-kubectl label inferencecluster west ready=false --overwrite
-kubectl crosswatch why modeldeployment/chat -n team-a | grep Trigger
+%s
+%s
 kubectl get modelreplicas -A --watch
 tail -f %s
 
@@ -183,7 +193,7 @@ You can run these commands now. Press Ctrl-C to stop the demo.
 
 // explore keeps the demo running until the user interrupts it or a component fails.
 func (d *demo) explore(ctx context.Context) error {
-	fmt.Printf(exploreTemplate, d.plane.Kubeconfig(), d.path(), d.operatorLog())
+	fmt.Printf(exploreTemplate, d.plane.Kubeconfig(), d.path(), suggestedChange, suggestedWhy, d.operatorLog())
 	if err := d.prepareTutorial(ctx); err != nil && ctx.Err() == nil {
 		fmt.Printf("The demo cannot prepare the tutorial: %v\nThe commands above still work. To try again, restart the demo.\n", err)
 	}
@@ -194,6 +204,42 @@ func (d *demo) explore(ctx context.Context) error {
 	default:
 		return ctx.Err()
 	}
+}
+
+// followSuggestion runs the suggested commands, and then reverts the change.
+func (d *demo) followSuggestion() action {
+	return sequence(
+		d.shell(suggestedChange, 0),
+		// The follow-up reconciles must not push the change out of the answer.
+		d.expect("modeldeployments", deploymentPath, counts{chatWaits: 1, "embed scheduled=1 unschedulable=1": 1}),
+		d.checkSuggestedWhy,
+		d.setWestReady(true),
+		d.expectAllScheduled(),
+	)
+}
+
+// checkSuggestedWhy checks that the answer names the suggested change, and fits on one screen.
+func (d *demo) checkSuggestedWhy(ctx context.Context) error {
+	const (
+		screenLines = 24
+		trigger     = "InferenceCluster/west was changed"
+	)
+	ctx, cancel := context.WithTimeout(ctx, d.timeout)
+	defer cancel()
+	d.printLine(commandStyle, "$ "+suggestedWhy)
+	out, err := d.stream(ctx, d.command(ctx, suggestedWhy))
+	if err != nil {
+		return fmt.Errorf("cannot run %q: %w", suggestedWhy, err)
+	}
+	// The newest reconcile comes first. The scenes before the burst also changed west.
+	sinceBurst, _, _ := strings.Cut(out, "InferenceCluster/burst-")
+	if !strings.Contains(sinceBurst, trigger) {
+		return fmt.Errorf("%q shows no recent trigger %q", suggestedWhy, trigger)
+	}
+	if lines := strings.Count(out, "\n"); lines > screenLines {
+		return fmt.Errorf("%q printed %d lines, want at most %d", suggestedWhy, lines, screenLines)
+	}
+	return nil
 }
 
 func (d *demo) expectAllScheduled() action {
