@@ -139,7 +139,9 @@ func (e *executor) prepare(ctx context.Context, t *task, objects cluster.Objects
 	req.Always = e.values.Job.AlwaysApply
 	req.OptimisticLock = true
 	req.Live, t.err = objects.Get(ctx, res.Ref.Namespace, res.Ref.Name)
-	if e.client.Applier.IsStale(req) {
+	// Only the API server can tell whether an observed object that the cache lacks was deleted.
+	isUncached := req.Live == nil && t.observed != nil
+	if isUncached || e.client.Applier.IsStale(req) {
 		req.Live = e.values.Observed.ObservedAt(res.Ref)
 	}
 	req.Live = cmp.Or(res.Pinned, req.Live)
@@ -175,7 +177,7 @@ func PinIfApplied(ctx context.Context, c *cluster.Client, v *model.Values, res *
 // maxApplyAttempts limits the attempts to apply a resource that another controller keeps updating.
 const maxApplyAttempts = 10
 
-// send makes the task's API requests, if any are needed. Of the executor, it modifies only xrDeleted and refused.
+// send makes the task's API requests, if any are needed. Of the executor, it modifies only the atomic fields.
 //
 // An update is conditional on the version whose owner references were checked. Otherwise it could
 // restore a reference that the garbage collector has just removed to orphan the object.
@@ -215,6 +217,14 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 	if req.Live == nil {
 		if err := e.checkRecreation(ctx, ref); err != nil {
 			return fmt.Errorf("cannot recreate %s: %w", ref, err)
+		}
+		// A run that observed an object never creates it. Its output can repeat an allocation that
+		// another XR has taken since the deletion.
+		if t.observed != nil {
+			e.client.Applier.MarkDeleted(req)
+			e.outdated.Store(true)
+			t.deferred = true
+			return nil
 		}
 	}
 	if req.Live != nil && e.values.Observed.LostOwnerReference(req.Live) {

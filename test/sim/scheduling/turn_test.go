@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/structpb"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -202,6 +203,70 @@ func TestPlacementsAreExactWhileTheWatchOfReplicasIsFrozen(t *testing.T) {
 			t.Errorf("got %d replicas, want 3", placed)
 		}
 	})
+}
+
+// A lean scheduler takes no turn to keep a placement that it observes.
+func TestReplicaDeletedDuringARunDoesNotRegainItsPlace(t *testing.T) {
+	for name, tc := range map[string]struct{ updated, frozen bool }{
+		"AfterRestart":       {},
+		"Updated":            {updated: true},
+		"UpdatedWhileFrozen": {updated: true, frozen: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			framework.ExclusiveScenario(t, func(t *testing.T) {
+				b := newBlocker()
+				defer b.release()
+				p := newPlatform(t, framework.TeamKind, func(next functions.Handler) functions.Handler { return b.wrap(withHeartbeat(next)) })
+				p.lean = true
+				violations := p.watchReplicas()
+				p.WaitReady(p.addCluster("a", 1))
+				first := p.deploy("first", 1)
+				p.markReady("first-0")
+				p.WaitReady(first)
+				replica := p.Object(partKind, "first-0")
+				p.WaitAtRest()
+
+				b.matches.Store(new(func(req *fnv1.RunFunctionRequest) bool { return nameOf(req) == "first" }))
+				if tc.updated {
+					p.MergePatch(first, `{"spec":{"heartbeat":"1"}}`)
+				} else {
+					p.Cluster.Operator.RestartAfter(func() {})
+				}
+				p.Eventually("a call to hang", func() (bool, string) { return b.hanging.Load() == 1, "none" })
+				if tc.frozen {
+					proxy := p.Cluster.Operator.Proxy
+					proxy.Freeze(scenario.WatchesOf(partKind))
+					defer proxy.Cut(faults.Abruptly, scenario.WatchesOf(partKind))
+					p.MergePatch(replica, `{"metadata":{"finalizers":null}}`)
+				}
+				p.Must(p.DeleteConfirmed(replica))
+				p.Eventually("the deletion", p.Gone(replica))
+				// A stored replica takes the place, because a frozen cache would keep another XR waiting.
+				p.Create(p.part("replica", "second-0", object{"cluster": "a", "readCapacity": "1"}))
+				p.Consistently("the place to stay taken", time.Second, p.Gone(replica))
+
+				b.release()
+				p.WaitCondition(first, "Ready", "False", "Waiting")
+				for _, violation := range violations() {
+					t.Error(violation)
+				}
+			})
+		})
+	}
+}
+
+// withHeartbeat copies the XR's spec.heartbeat to its desired resources.
+func withHeartbeat(next functions.Handler) functions.Handler {
+	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, err := next(req)
+		heartbeat := text(respond.Observed(req), "spec", "heartbeat")
+		for _, desired := range rsp.GetDesired().GetResources() {
+			if spec := desired.GetResource().GetFields()["spec"].GetStructValue(); spec != nil && heartbeat != "" {
+				spec.Fields["heartbeat"] = structpb.NewStringValue(heartbeat)
+			}
+		}
+		return rsp, err
+	}
 }
 
 // The test stands in for an API server that stores a write after it has reported a timeout.
