@@ -139,7 +139,8 @@ func (e *executor) prepare(ctx context.Context, t *task, objects cluster.Objects
 	req.Always = e.values.Job.AlwaysApply
 	req.OptimisticLock = true
 	req.Live, t.err = objects.Get(ctx, res.Ref.Namespace, res.Ref.Name)
-	// Only the API server can tell whether an observed object that the cache lacks was deleted.
+	// The cache can lack an observed object that still exists. If it was deleted, an update fails with a
+	// conflict, and the delete event enqueues the XR.
 	isUncached := req.Live == nil && t.observed != nil
 	if isUncached || e.client.Applier.IsStale(req) {
 		req.Live = e.values.Observed.ObservedAt(res.Ref)
@@ -397,6 +398,7 @@ func (e *executor) applySecret(ctx context.Context, secret *model.Resource) erro
 	if err != nil {
 		return err
 	}
+	// The task has no observation, so it recreates a deleted Secret: this run may have the last copy of a detail.
 	t := &task{resource: secret}
 	e.prepare(ctx, t, secrets)
 	e.send(ctx, t)
