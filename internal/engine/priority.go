@@ -29,3 +29,7 @@ func (r *Reconcile) Postpone(delay time.Duration) { r.controller.queue.Postpone(
 func (r *Reconcile) SetDeadline(delay time.Duration) {
 	r.controller.queue.AddAfter(reconcile.Request{NamespacedName: r.key}, delay)
 }
+
+// FollowUp requests a bulk reconcile after the delay, for a write that may cause no event. It waits in
+// this reconcile's fan-out, so that a release does not fill the queue of deadlines.
+func (r *Reconcile) FollowUp(delay time.Duration) { r.controller.queue.FollowUp(r.key, delay) }

@@ -19,7 +19,7 @@ import (
 )
 
 // While all workers are busy, repeated events enqueue many XRs. The events are coalesced, a single
-// high-priority XR goes first, and an XR that only updated its own status goes last.
+// high-priority XR goes first, and an XR that only updated its own status does not wait for the fan-out.
 func TestQueuePrioritizesAndCoalescesEvents(t *testing.T) {
 	simulate(t, func(t *testing.T, admin *rest.Config) {
 		const fanOut, workers = 20, 4
@@ -92,8 +92,11 @@ func TestQueuePrioritizesAndCoalescesEvents(t *testing.T) {
 		for xr := next(); xr != writer; xr = next() {
 			times[xr]++
 		}
-		if len(times) < fanOut {
-			t.Errorf("%s was reconciled before %d XRs with dependency changes", writer, fanOut-len(times))
+		if len(times) > 2 {
+			t.Errorf("the single event of %s waited for %d XRs of a fan-out", writer, len(times))
+		}
+		for len(times) < fanOut {
+			times[next()]++
 		}
 		for _, xr := range all {
 			if times[xr] > 2 {

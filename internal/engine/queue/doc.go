@@ -3,14 +3,16 @@
 
 // Package queue decides when an XR is reconciled. The engine decides which XRs an event concerns.
 //
-// Schedule, in rule.go, gives each event a due time and a priority. A Queue holds an XR once, with
-// the earliest time and the highest priority of its events, and never drops it:
+// Schedule, in rule.go, gives each event a due time, a priority and a fan-out. A Queue holds an XR once,
+// with the earliest time, the highest priority and the smallest fan-out of its events, and never drops it:
 //
 //	Notify ─► not due ─► in a line ─► running ─► Done
 //	             ▲         │  ▲          │
 //	             └─ park ◄─┘  └─ Yield ◄─┘
 //
-// A line serves urgent XRs, then bulk ones, then periodic ones, and tenants round-robin (line.go).
+// A line serves urgent XRs, then bulk ones, then periodic ones. It rotates among the fan-outs of bulk
+// work, and within a fan-out or another priority among tenants (line.go).
+//
 // Most XRs wait in the main line. Those that are large, or need the turn to allocate, wait in the
 // line of a gate, which limits how many of them run at once (gate.go). A waiting XR occupies no
 // worker, and a periodic reconcile keeps no other from starting (pool.go).

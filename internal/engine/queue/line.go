@@ -21,12 +21,21 @@ const (
 
 // A line orders XRs that are due. The zero value is empty.
 type line struct {
-	urgent, bulk, periodic roundRobin
+	urgent, bulk, periodic fanOutQueues
 	// These count the XRs that have overtaken the next bulk XR, and the next periodic one.
 	aheadOfBulk, aheadOfPeriodic int
 }
 
-func (l *line) listFor(level priority.Level) *roundRobin {
+// A ticket is the position of an item in one fan-out of a line.
+type ticket struct {
+	*item
+
+	fanOut  int
+	number  int           // increases with each ticket of a priority
+	element *list.Element // in a tenantQueue
+}
+
+func (l *line) queuesFor(level priority.Level) *fanOutQueues {
 	switch level {
 	case priority.Periodic:
 		return &l.periodic
@@ -39,30 +48,41 @@ func (l *line) listFor(level priority.Level) *roundRobin {
 
 func (l *line) push(it *item) {
 	it.line = l
-	l.listFor(it.next.priority).push(it)
+	for _, fanOut := range it.next.fanOuts() {
+		t := &ticket{item: it, fanOut: fanOut}
+		l.queuesFor(it.next.priority).push(t)
+		it.tickets = append(it.tickets, t)
+	}
 }
 
 func (l *line) remove(it *item) {
+	for _, t := range it.tickets {
+		l.queuesFor(it.next.priority).remove(t)
+	}
 	it.line = nil
-	l.listFor(it.next.priority).remove(it)
+	it.tickets = nil
 }
 
 func (l *line) hasChanges() bool { return !l.urgent.isEmpty() || !l.bulk.isEmpty() }
 
 func (l *line) isEmpty() bool { return !l.hasChanges() && l.periodic.isEmpty() }
 
-// pop removes and returns the next item that may take a worker, or nil.
+// pop removes and returns the next item that may take a worker, or nil. From then on, the item's
+// request belongs to the fan-out that has served it.
 func (l *line) pop(workers *pool) *item {
-	it := l.urgent.first(workers)
-	if it == nil || l.aheadOfBulk >= maxUrgentStreak {
-		it = cmp.Or(l.bulk.first(workers), it)
+	t := l.urgent.first(workers)
+	if t == nil || l.aheadOfBulk >= maxUrgentStreak {
+		t = cmp.Or(l.bulk.first(workers), t)
 	}
-	if it == nil || l.aheadOfPeriodic >= priority.PeriodicShare-1 {
-		it = cmp.Or(l.periodic.first(workers), it)
+	if t == nil || l.aheadOfPeriodic >= priority.PeriodicShare-1 {
+		t = cmp.Or(l.periodic.first(workers), t)
 	}
-	if it == nil {
+	if t == nil {
 		return nil
 	}
+	it := t.item
+	it.next.fanOut = t.fanOut
+	l.queuesFor(it.next.priority).rotate(t)
 	l.remove(it)
 	if it.next.priority == priority.Periodic {
 		l.aheadOfPeriodic = 0
@@ -78,77 +98,101 @@ func (l *line) pop(workers *pool) *item {
 	return it
 }
 
-// roundRobin holds a queue for each tenant that has items.
-type roundRobin struct {
-	order    list.List // of *tenantQueue, least recently served first
-	byTenant map[string]*tenantQueue
+// fanOutQueues holds the work of one priority. It rotates among fan-outs, so that a small change does
+// not wait for a large one, and within a fan-out among tenants. Fan-outs of the same size share a queue.
+//
+// Every second start goes to the fan-out that has waited longest. A large change thus keeps half of the
+// workers, however many small ones arrive after it.
+type fanOutQueues struct {
+	rotation[int, tenantQueues]
+
+	issued       int // the number of the last ticket
+	oldestIsNext bool
 }
 
-type tenantQueue struct {
-	// Both lists are FIFO queues of *item. A change often comes as several events, so an XR that is not
-	// Ready must also overtake what is left of the previous fan-out.
-	first, others list.List
-	element       *list.Element // in roundRobin.order
+// first returns the next ticket that may take a worker, or nil.
+func (f *fanOutQueues) first(workers *pool) (next *ticket) {
+	for tenants := range f.queues() {
+		t := tenants.first(workers)
+		if t == nil {
+			continue
+		}
+		if !f.oldestIsNext {
+			return t
+		}
+		if next == nil || t.number < next.number {
+			next = t
+		}
+	}
+	return next
 }
 
-func (t *tenantQueue) listOf(it *item) *list.List {
-	if it.next.first {
-		return &t.first
-	}
-	return &t.others
+// rotate moves the fan-out and the tenant of a ticket that is about to start to the back.
+func (f *fanOutQueues) rotate(t *ticket) {
+	f.queue(t.fanOut).moveToBack(t.tenant)
+	f.moveToBack(t.fanOut)
+	f.oldestIsNext = !f.oldestIsNext
 }
 
-// head returns the next item. The queue must not be empty.
-func (t *tenantQueue) head() *item {
-	if t.first.Len() == 0 {
-		return t.others.Front().Value.(*item)
-	}
-	first := t.first.Front().Value.(*item)
-	if t.others.Len() == 0 {
-		return first
-	}
-	other := t.others.Front().Value.(*item)
-	if first.next.due.Sub(other.next.due) > maxOvertaken {
-		return other
-	}
-	return first
+func (f *fanOutQueues) push(t *ticket) {
+	f.issued++
+	t.number = f.issued
+	t.element = f.queue(t.fanOut).queue(t.tenant).listOf(t).PushBack(t)
 }
 
-func (r *roundRobin) isEmpty() bool { return r.order.Len() == 0 }
-
-func (r *roundRobin) push(it *item) {
-	if r.byTenant == nil {
-		r.byTenant = map[string]*tenantQueue{}
+func (f *fanOutQueues) remove(t *ticket) {
+	tenants := f.queue(t.fanOut)
+	queue := tenants.queue(t.tenant)
+	queue.listOf(t).Remove(t.element)
+	if queue.isEmpty() {
+		tenants.remove(t.tenant)
 	}
-	queue, ok := r.byTenant[it.tenant]
-	if !ok {
-		queue = &tenantQueue{}
-		queue.element = r.order.PushBack(queue)
-		r.byTenant[it.tenant] = queue
+	if tenants.isEmpty() {
+		f.rotation.remove(t.fanOut)
 	}
-	it.element = queue.listOf(it).PushBack(it)
 }
 
-// first returns the next item of the first tenant that may take a worker, or nil.
-func (r *roundRobin) first(workers *pool) *item {
-	for tenant := r.order.Front(); tenant != nil; tenant = tenant.Next() {
-		it := tenant.Value.(*tenantQueue).head()
-		if workers.admits(it.tenant, it.next.priority) {
-			return it
+// tenantQueues holds a queue for each tenant that has tickets in one fan-out.
+type tenantQueues struct{ rotation[string, tenantQueue] }
+
+// first returns the next ticket of the first tenant that may take a worker, or nil.
+func (q *tenantQueues) first(workers *pool) *ticket {
+	for queue := range q.queues() {
+		t := queue.head()
+		if workers.admits(t.tenant, t.next.priority) {
+			return t
 		}
 	}
 	return nil
 }
 
-// remove removes the item, and moves its tenant to the back.
-func (r *roundRobin) remove(it *item) {
-	queue := r.byTenant[it.tenant]
-	queue.listOf(it).Remove(it.element)
-	it.element = nil
-	if queue.first.Len()+queue.others.Len() > 0 {
-		r.order.MoveToBack(queue.element)
-		return
+type tenantQueue struct {
+	// Both lists are FIFO queues of *ticket. A change often comes as several events, so an XR that is not
+	// Ready must also overtake what is left of the previous fan-out.
+	first, others list.List
+}
+
+func (q *tenantQueue) isEmpty() bool { return q.first.Len()+q.others.Len() == 0 }
+
+func (q *tenantQueue) listOf(t *ticket) *list.List {
+	if t.next.first {
+		return &q.first
 	}
-	r.order.Remove(queue.element)
-	delete(r.byTenant, it.tenant)
+	return &q.others
+}
+
+// head returns the next ticket. The queue must not be empty.
+func (q *tenantQueue) head() *ticket {
+	if q.first.Len() == 0 {
+		return q.others.Front().Value.(*ticket)
+	}
+	first := q.first.Front().Value.(*ticket)
+	if q.others.Len() == 0 {
+		return first
+	}
+	other := q.others.Front().Value.(*ticket)
+	if first.next.due.Sub(other.next.due) > maxOvertaken {
+		return other
+	}
+	return first
 }

@@ -260,3 +260,135 @@ func (m *model) finish(name string, x *modelXR) {
 	x.held = nil
 	m.Done(requestOf(name))
 }
+
+// A fanOutModel checks the order of bulk work, with one worker and a backlog that never ends.
+type fanOutModel struct {
+	*fixture
+
+	random  *rand.Rand
+	waiting map[string]*waitingXR
+	// starts counts the reconciles. It is the model's clock.
+	starts int
+}
+
+// A waitingXR is what the fanOutModel expects of an XR that has a request.
+type waitingXR struct {
+	// fanOut is the smallest one that concerns the XR, and startBy its bound in that fan-out.
+	fanOut, startBy int
+	// deadlineBy is the bound of an expired deadline, or zero.
+	deadlineBy int
+}
+
+// modelFanOuts includes noEvent. The last one is a release, which concerns all XRs.
+var modelFanOuts = []int{noEvent, 1, 20, 30, 600}
+
+func TestFanOutsMatchTheirModel(t *testing.T) {
+	for seed := range uint64(10) {
+		t.Run(fmt.Sprint("Seed", seed), func(t *testing.T) {
+			withQueue(t, Config{Workers: 1}, func(f *fixture) {
+				m := &fanOutModel{fixture: f, random: rand.New(rand.NewPCG(seed, 0)), waiting: map[string]*waitingXR{}}
+				m.run()
+			})
+		})
+	}
+}
+
+func (m *fanOutModel) run() {
+	running := "first"
+	m.notify(urgent, running)
+	m.expect(running)
+	names := numbered("", modelFanOuts[len(modelFanOuts)-1])
+	for m.starts < 3000 || len(m.waiting) > 0 {
+		if m.starts < 3000 {
+			m.change(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == running }))
+		}
+		m.Done(requestOf(running))
+		running = m.checkStart()
+	}
+	m.Done(requestOf(running))
+	m.expect()
+}
+
+// change starts a release whenever the last one is about to end, and otherwise a random small change.
+func (m *fanOutModel) change(names []string) {
+	m.random.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+	switch choice := m.random.IntN(300); {
+	case len(m.waiting) < 100:
+		m.send(modelFanOuts[len(modelFanOuts)-1], names)
+	case choice < 2:
+		m.send(modelFanOuts[2+choice], names[:modelFanOuts[2+choice]])
+	case choice < 20:
+		m.send(1, names[:1])
+	case choice < 40:
+		m.expire(names[0])
+	}
+}
+
+func (m *fanOutModel) send(fanOut int, names []string) {
+	for _, name := range names {
+		m.Notify(keyOf(name), Event{Change: Composed, FanOut: fanOut})
+		x := m.request(name)
+		if x.fanOut == noEvent || fanOut < x.fanOut {
+			x.fanOut = fanOut
+			m.rejoin(x)
+		}
+	}
+}
+
+func (m *fanOutModel) expire(name string) {
+	m.AddAfter(requestOf(name), 0)
+	if x := m.request(name); x.deadlineBy == 0 {
+		x.deadlineBy = -1
+		m.rejoin(x)
+	}
+}
+
+func (m *fanOutModel) request(name string) *waitingXR {
+	if m.waiting[name] == nil {
+		m.waiting[name] = &waitingXR{}
+	}
+	return m.waiting[name]
+}
+
+// rejoin sets the bounds of an XR that goes to the back of its fan-outs.
+func (m *fanOutModel) rejoin(x *waitingXR) {
+	if x.fanOut != noEvent {
+		x.startBy = m.bound(func(other *waitingXR) bool { return other.fanOut == x.fanOut })
+	}
+	if x.deadlineBy != 0 {
+		x.deadlineBy = m.bound(func(other *waitingXR) bool { return other.deadlineBy != 0 })
+	}
+}
+
+// bound returns the lower of two limits. In the rotation, only the XRs of the same fan-out count. As in a
+// FIFO queue at half the speed, only the XRs that wait now count.
+func (m *fanOutModel) bound(sharesFanOut func(*waitingXR) bool) int {
+	sharing := 0
+	for _, other := range m.waiting {
+		if sharesFanOut(other) {
+			sharing++
+		}
+	}
+	return m.starts + 2*min(sharing*len(modelFanOuts), len(m.waiting))
+}
+
+func (m *fanOutModel) checkStart() string {
+	started := m.take()
+	if len(started) != 1 || m.waiting[started[0]] == nil {
+		m.t.Fatalf("%v started, want one XR that has a request", started)
+	}
+	x := m.waiting[started[0]]
+	fanOut := m.Writer(keyOf(started[0])).FanOut
+	if isDeadline := fanOut == noEvent && x.deadlineBy != 0; fanOut != x.fanOut && !isDeadline {
+		m.t.Fatalf("%s started in the fan-out %d, want %d", started[0], fanOut, x.fanOut)
+	}
+	delete(m.waiting, started[0])
+	m.starts++
+	for name, x := range m.waiting {
+		isLate := func(limit int) bool { return limit != 0 && m.starts >= limit }
+		if isLate(x.startBy) || isLate(x.deadlineBy) {
+			m.t.Fatalf("%s has not started after %d others: %+v", name, m.starts, *x)
+		}
+	}
+	return started[0]
+}

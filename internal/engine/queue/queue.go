@@ -5,7 +5,7 @@ package queue
 
 import (
 	"cmp"
-	"container/list"
+	"slices"
 	"sync"
 	"time"
 
@@ -70,7 +70,7 @@ type item struct {
 	// the deadline.
 	timer   *time.Timer
 	line    *line
-	element *list.Element
+	tickets []*ticket
 	// parkedAt is the gate that can end the wait for the timer, or nil.
 	parkedAt *gate
 	// tenant is set when the item joins a line, and is constant until its reconcile ends.
@@ -82,12 +82,13 @@ type request struct {
 	// These fields are those of a Decision. The item can be parked only before latestDue.
 	due, latestDue time.Time
 	priority       priority.Level
+	fanOut         int
 	first          bool
 	// turn is the turn without which the reconcile does not start, or nil.
 	turn *Turn
 	// imminent is true if at most a burst delays the reconcile.
 	imminent bool
-	// deadline is when a periodic request becomes bulk work, or zero.
+	// deadline is when a bulk timer or a retry expires, or zero. A periodic request then becomes bulk work.
 	deadline time.Time
 	// firstStart is zero until a reconcile has started for the request.
 	firstStart time.Time
@@ -139,7 +140,9 @@ func (q *Queue) Notify(key types.NamespacedName, e Event) {
 			it.next = nil
 		}
 	}
-	q.addLocked(it, request{due: d.Due, latestDue: d.LatestDue, priority: d.Priority, first: d.First, imminent: e.throttleDelay() <= 0})
+	q.addLocked(it, request{
+		due: d.Due, latestDue: d.LatestDue, priority: d.Priority, fanOut: d.FanOut, first: d.First, imminent: e.throttleDelay() <= 0,
+	})
 }
 
 func (q *Queue) itemLocked(key types.NamespacedName) *item {
@@ -157,6 +160,7 @@ func (q *Queue) addLocked(it *item, r request) {
 			due = time.Now() // A change does not inherit the age of a late renewal.
 		}
 		r.priority = max(r.priority, earlier.priority)
+		r.fanOut = smallestFanOut(r.fanOut, earlier.fanOut)
 		r.turn = cmp.Or(r.turn, earlier.turn)
 		r.imminent = r.imminent || earlier.imminent
 		r.first = r.first || earlier.first
@@ -167,8 +171,9 @@ func (q *Queue) addLocked(it *item, r request) {
 		if it.parkedAt != nil { // Its routine event was due already. It may be parked again.
 			r.due = earliest(r.due, time.Now())
 		}
-		sameDeadline := r.priority != priority.Periodic || r.deadline.Equal(earlier.deadline)
-		if r.priority == earlier.priority && r.first == earlier.first && r.due.Equal(earlier.due) && sameDeadline {
+		sameQueue := r.priority == earlier.priority && r.first == earlier.first && slices.Equal(r.fanOuts(), earlier.fanOuts())
+		sameTimers := r.due.Equal(earlier.due) && r.deadline.Equal(earlier.deadline)
+		if sameQueue && sameTimers {
 			*earlier = r // The item keeps its place.
 			return
 		}
@@ -196,13 +201,13 @@ func (q *Queue) placeLocked(it *item) {
 		return
 	}
 	it.stopWaiting()
-	if next.priority == priority.Periodic && !next.deadline.IsZero() {
-		if next.isPastDeadline() {
-			next.priority = priority.Bulk
-			next.due = next.deadline
-		} else {
-			q.placeAtLocked(it, next.deadline)
-		}
+	switch {
+	case next.deadline.IsZero(), next.priority == priority.Urgent:
+	case !next.isPastDeadline():
+		q.placeAtLocked(it, next.deadline)
+	case next.priority == priority.Periodic:
+		next.priority = priority.Bulk
+		next.due = next.deadline
 	}
 	it.tenant = q.describe(it.key).Tenant
 	if next.turn != nil {
@@ -385,6 +390,15 @@ func (q *Queue) Postpone(key types.NamespacedName, delay time.Duration) {
 		}
 		again.imminent = false
 		q.repeatLocked(it, again)
+	})
+}
+
+// FollowUp requests a bulk reconcile after the delay, in place of an event for a write of the XR's running
+// reconcile. Like that event, it belongs to the reconcile's fan-out. An earlier reconcile replaces it.
+func (q *Queue) FollowUp(key types.NamespacedName, delay time.Duration) {
+	q.withRunning(key, func(it *item) {
+		due := time.Now().Add(delay)
+		q.addLocked(it, request{due: due, latestDue: due, priority: priority.Bulk, fanOut: it.running.fanOut})
 	})
 }
 

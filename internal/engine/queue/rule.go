@@ -21,6 +21,9 @@ const (
 	followLimit = 15 * time.Minute
 	// maxRoutineWait limits how long a routine event waits for the allocations of other XRs.
 	maxRoutineWait = 30 * time.Second
+	// noEvent is the fan-out of the work that no change causes: retries, deadlines and the initial list.
+	// Urgent and periodic work has no other fan-out.
+	noEvent = 0
 )
 
 // A Change is what an event means to one XR.
@@ -76,7 +79,9 @@ type Decision struct {
 	// awaited, it waits until LatestDue, which is later only for a routine event.
 	Due, LatestDue time.Time
 	Priority       priority.Level
-	// First puts the XR ahead of the other XRs of its tenant and priority.
+	// FanOut is the size of the fan-out in which a bulk event waits. It is zero for any other.
+	FanOut int
+	// First puts the XR ahead of the other XRs of its priority, fan-out and tenant.
 	First bool
 	// FollowUntil is when the events of the XR's resources stop being urgent, unless the XR is ready
 	// earlier. It is zero or in the past if the queue follows no user's change to the XR.
@@ -111,12 +116,47 @@ func Schedule(e Event, now, followUntil time.Time) Decision {
 	default:
 		d.Priority = priority.Bulk
 	}
+	if d.Priority == priority.Bulk {
+		d.FanOut = e.fanOut()
+	}
 	d.First = e.Unready && e.FanOut > 1
 	d.LatestDue = d.Due
 	if limit := now.Add(maxRoutineWait); d.Priority == priority.Bulk && e.isRoutine() && limit.After(d.Due) {
 		d.LatestDue = limit
 	}
 	return d
+}
+
+// fanOut counts the operator's own write as part of the change that caused it. Otherwise the writes of a
+// release would fill the queue of single events, such as the status updates of providers.
+func (e Event) fanOut() int {
+	if e.Writer == nil {
+		return e.FanOut
+	}
+	return max(e.FanOut, e.Writer.FanOut)
+}
+
+// smallestFanOut returns the fan-out in which an XR waits if two concern it.
+func smallestFanOut(a, b int) int {
+	if a == noEvent || b == noEvent {
+		return max(a, b)
+	}
+	return min(a, b)
+}
+
+// fanOuts returns the fan-outs in which a request that is due waits. The first to reach the XR starts it.
+//
+// An expired deadline, which can end a user's access, must not wait out a release, and a small change
+// must not wait for the retries of a whole fleet. An XR that has both reasons therefore waits twice.
+func (r *request) fanOuts() []int {
+	switch {
+	case r.priority != priority.Bulk, r.fanOut == noEvent:
+		return []int{noEvent}
+	case r.isPastDeadline():
+		return []int{r.fanOut, noEvent}
+	default:
+		return []int{r.fanOut}
+	}
 }
 
 // isRoutine reports whether a bulk event may wait while other XRs allocate.

@@ -60,8 +60,25 @@ func TestPriority(t *testing.T) {
 		{"the initial list", Event{Change: Recheck}, never, priority.Bulk, never},
 	} {
 		want := Decision{Due: now, LatestDue: now, Priority: row.priority, FollowUntil: row.follows}
+		if row.priority == priority.Bulk {
+			want.FanOut = row.event.FanOut
+		}
 		if got := Schedule(row.event, now, row.followed); got != want {
 			t.Errorf("%s: got %+v, want %+v", row.name, got, want)
+		}
+	}
+}
+
+func TestOwnWriteCountsAsTheLargerFanOut(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct{ event, writer, want int }{
+		"a release writes one XR's resource":   {event: 1, writer: 8000, want: 8000},
+		"one XR writes a widely shared object": {event: 8000, writer: 1, want: 8000},
+		"a retry writes one XR's resource":     {event: 1, writer: noEvent, want: 1},
+	} {
+		e := Event{Change: Required, FanOut: tc.event, Writer: &Writer{Priority: priority.Bulk, FanOut: tc.writer}}
+		if got := Schedule(e, time.Now(), time.Time{}).FanOut; got != tc.want {
+			t.Errorf("%s: got the fan-out %d, want %d", name, got, tc.want)
 		}
 	}
 }

@@ -23,6 +23,8 @@ const VersionDeleted = "deleted"
 // A Writer describes the reconcile that makes a write.
 type Writer struct {
 	Priority priority.Level
+	// FanOut is the size of the fan-out that started the reconcile, or zero.
+	FanOut int
 	// FollowUntil is that of the last Decision on the reconciled XR.
 	FollowUntil time.Time
 
@@ -35,6 +37,7 @@ func (q *Queue) Writer(key types.NamespacedName) *Writer {
 	w := &Writer{queue: q, key: key}
 	q.withRunning(key, func(it *item) {
 		w.Priority = it.running.priority
+		w.FanOut = it.running.fanOut
 		w.FollowUntil = it.running.followUntil
 	})
 	return w
