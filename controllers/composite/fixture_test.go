@@ -135,7 +135,7 @@ func (f *fixture) restart() {
 	}, f)
 }
 
-// reconcile returns the deadline as a bulk result, if that is the next reconcile.
+// reconcile returns the deadline or the follow-up as a bulk result, if that is the next reconcile.
 func (f *fixture) reconcile(t *testing.T) (reconcile.Result, error) {
 	t.Helper()
 	f.deadline = 0
@@ -256,10 +256,12 @@ func (f *fixture) Turns() *turnTaker                             { return f.turn
 func (f *fixture) Priority() priority.Level                      { return f.priority }
 func (f *fixture) CallPriority() priority.Level                  { return f.priority }
 func (f *fixture) FirstStart() time.Time                         { return time.Now() }
-func (f *fixture) SetDeadline(delay time.Duration)               { f.deadline = delay }
+func (f *fixture) SetDeadline(delay time.Duration)               { f.deadline = soonest(f.deadline, delay) }
+func (f *fixture) FollowUp(delay time.Duration)                  { f.SetDeadline(delay) }
 func (f *fixture) Postpone(delay time.Duration)                  { f.postponed = delay }
 func (f *fixture) ThrottleDelay() time.Duration                  { return f.circuit.Wait }
 func (f *fixture) MarkTracked()                                  { f.settled++ }
+func (f *fixture) Lineage() []*unstructured.Unstructured         { return nil }
 func (f *fixture) Epoch() uint64                                 { return 1 }
 func (f *fixture) Resource() (schema.GroupVersionResource, bool) { return apps, true }
 

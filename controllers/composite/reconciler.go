@@ -83,6 +83,7 @@ type reconcileHandle interface {
 	FirstStart() time.Time
 	Postpone(delay time.Duration)
 	SetDeadline(delay time.Duration)
+	FollowUp(delay time.Duration)
 	Turns() *turnTaker
 	Fail()
 	Forget()
@@ -220,8 +221,11 @@ func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *com
 
 	result, isRetry, err := retry(handle, &request.Values.Results, o)
 	if !isRetry {
-		if delay := state.untilDeadline(handle, &request.Values, o, triggered, now); delay > 0 {
+		if delay := untilDeadline(&request.Values, o, now); delay > 0 {
 			handle.SetDeadline(delay)
+		}
+		if delay := state.untilFollowUp(handle, &request.Values, o, triggered); delay > 0 {
+			handle.FollowUp(delay)
 		}
 		result = queue.Requeue(untilPeriodic, priority.Periodic)
 	}

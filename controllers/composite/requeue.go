@@ -36,6 +36,13 @@ const busyRetryDelay = 2 * time.Second
 // maxPostponement limits the delay between two attempts of a periodic reconcile, before jitter.
 const maxPostponement = 30 * time.Second
 
+// An unreachable function postpones the renewals of a whole fleet, and each attempt builds a request. The
+// attempts are therefore rarer than renewals at the usual TTL, but all come within two minutes.
+const (
+	outageRetryDelay  = time.Minute
+	outageRetryJitter = 0.75
+)
+
 // minRequeueDelay is the lower bound for response TTLs and poll intervals, so that a function or a
 // user cannot keep a worker busy.
 const minRequeueDelay = time.Second
@@ -64,6 +71,9 @@ func fallbackRequeue() reconcile.Result { return queue.Requeue(apply.StaleCacheT
 func retry(handle reconcileHandle, results *model.Results, o report.Outcome) (_ reconcile.Result, isRetry bool, _ error) {
 	needsBackoff := o.Err != nil && !report.IsOnlyWatchErrors(o.Err)
 	switch {
+	case o.Ending == report.Deferred && function.IsUnreachable(o.Err):
+		handle.Postpone(wait.Jitter(outageRetryDelay, outageRetryJitter))
+		return reconcile.Result{}, true, nil
 	case o.Ending == report.Deferred && function.IsPostponed(o.Err):
 		// A retry would turn a backlog of periodic work into bulk work. The delay grows with the wait,
 		// because a whole fleet can wait for a function that hangs.
@@ -83,12 +93,19 @@ func retry(handle reconcileHandle, results *model.Results, o report.Outcome) (_ 
 	return fallbackRequeue(), o.Ending == report.NotFound || results.DeleteNotFound, nil
 }
 
-// untilDeadline returns the time until a deletion or the status changes without an event, or until a
-// write must be checked. It returns zero if there is no such time.
-func (s *xrState) untilDeadline(handle reconcileHandle, v *model.Values, o report.Outcome, triggered bool, now time.Time) time.Duration {
+// untilDeadline returns the time until a deletion or the status changes without an event, or zero.
+func untilDeadline(v *model.Values, o report.Outcome, now time.Time) time.Duration {
+	return soonest(until(report.Deadline(v, now), now), until(o.Wake, now))
+}
+
+// untilFollowUp returns the time until the XR must run again for a write that may cause no event, or zero.
+func (s *xrState) untilFollowUp(handle reconcileHandle, v *model.Values, o report.Outcome, triggered bool) time.Duration {
 	cacheStale := handle.Turns().cacheStale || v.Observed.CacheStale || v.Results.CacheStale
 	recheck := s.untilRecheck(handle, cacheStale, triggered || len(v.Results.Wrote) == 0)
-	return soonest(until(report.Deadline(v, now), now), until(o.Wake, now), recheck)
+	if o.ChangedInput {
+		return minRequeueDelay
+	}
+	return recheck
 }
 
 // maxRechecks caps the exponent of the recheck backoff, which by then is several hours.

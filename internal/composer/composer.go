@@ -24,6 +24,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 
@@ -36,6 +37,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 )
 
@@ -56,6 +58,7 @@ type Engine interface {
 	Track(composed []dependency.Reference, required []dependency.Requirement)
 	MarkTracked()
 	CatchUp(ctx context.Context, before time.Time) (parentPending bool, err error)
+	Lineage() []*unstructured.Unstructured
 }
 
 // Memory is the state of one XR between reconciles. Only the XR's reconcile uses it, so it has no lock.
@@ -167,6 +170,10 @@ func (c *Composer) pause(ctx context.Context, r *Request) report.Outcome {
 // report writes the status and the events of a reconcile that has ended with the failure, which may be nil.
 func (c *Composer) report(ctx context.Context, r *Request, failure error) report.Outcome {
 	in := report.Input{Values: &r.Values, Failure: failure, Now: c.Clock.Now()}
+	if function.IsUnreachable(failure) {
+		// The health of a canary includes that of its nested XRs.
+		in.Unproven = selection.UsesUnproven(ctx, r.Client.Cache, r.Engine.Lineage())
+	}
 	if o, aborted := c.Reporter.Abort(&r.Client.XR, in, &r.Memory.Report); aborted {
 		return o
 	}

@@ -390,6 +390,7 @@ func (f *fixture) composeXR(ctx context.Context, x xr.XR) (output, error) {
 func (*fixture) Wrote(*unstructured.Unstructured)                       {}
 func (*fixture) Track([]dependency.Reference, []dependency.Requirement) {}
 func (*fixture) MarkTracked()                                           {}
+func (*fixture) Lineage() []*unstructured.Unstructured                  { return nil }
 func (*fixture) CatchUp(context.Context, time.Time) (bool, error)       { return false, nil }
 
 // policyReader is a client.Reader for the fixture's ProtectionPolicies, and an XRD without a name.

@@ -117,6 +117,16 @@ func (c *Controller) lineage(key types.NamespacedName) []reconciled {
 	return all
 }
 
+// Lineage returns the cached XR, followed by its parent XRs and its claim. They must not be modified.
+func (r *Reconcile) Lineage() (objects []*unstructured.Unstructured) {
+	for _, o := range r.controller.lineage(r.key) {
+		if obj := o.controller.cached(o.key); obj != nil {
+			objects = append(objects, obj)
+		}
+	}
+	return objects
+}
+
 func (c *Controller) cached(key types.NamespacedName) *unstructured.Unstructured {
 	if informer := c.Informer(); informer != nil {
 		return informer.Get(key.Namespace, key.Name)

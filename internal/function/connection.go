@@ -143,8 +143,12 @@ func (c *connection) send(ctx context.Context, req *pipeline.Request, permit *pe
 	ctx, cancel := context.WithDeadline(ctx, start.Add(c.callTimeout))
 	defer cancel()
 	var resp *pipeline.Response
-	callErr := &callError{code: codes.Canceled} // reported if the call panics
+	callErr := &callError{code: codes.Canceled} // reported to the limiter if the call is not sent, or panics
 	defer func() { c.limiter.release(permit, callErr) }()
+	// The connection may have been lost while the call waited for its permit.
+	if lost := c.waitReady(ctx, false); lost != nil {
+		return nil, lost
+	}
 	resp, callErr = c.callWithFallback(ctx, req)
 	return resp, callErr
 }
@@ -227,7 +231,7 @@ func (c *connection) waitReady(ctx context.Context, probe bool) *callError {
 		if c.client.WaitForStateChange(limited, state) {
 			continue
 		}
-		callErr := &callError{code: codes.Unavailable, cause: c.connectError(ctx)}
+		callErr := &callError{code: codes.Unavailable, cause: c.connectError(ctx), unreachable: true}
 		if ctx.Err() == nil {
 			c.markUnreachable(callErr)
 		}

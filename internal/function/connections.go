@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // Defaults of ConnectionsConfig.
@@ -174,7 +175,11 @@ func (c *Connections) errorFor(ctx context.Context, function string, at target, 
 		return fmt.Errorf("function %q at %s: %w", function, at.endpoint, ctx.Err())
 	default:
 		cause := c.explainFailure(ctx, function, at, callErr)
-		return &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled, Postponed: callErr.postponed}
+		isPeriodic := originFrom(ctx).priority() == priority.Periodic
+		return &CallError{
+			Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled,
+			Postponed: callErr.postponed || callErr.unreachable && isPeriodic, Unreachable: callErr.unreachable,
+		}
 	}
 }
 

@@ -31,13 +31,21 @@ type CallError struct {
 	Throttled bool
 	// Postponed is true if the call was periodic, and was not sent.
 	Postponed bool
+	// Unreachable is true if the call was not sent because there is no connection to the function.
+	Unreachable bool
 }
 
-// IsPostponed reports whether err is that of a periodic call for which a function had no capacity.
+// IsPostponed reports whether err is that of a periodic call whose function was busy or unreachable.
 // No call of this XR has failed and no change is waiting, so the caller should repeat it in silence.
 func IsPostponed(err error) bool {
 	call, ok := errors.AsType[*CallError](err)
 	return ok && call.Postponed
+}
+
+// IsUnreachable reports whether err is that of a call for which there was no connection to its function.
+func IsUnreachable(err error) bool {
+	call, ok := errors.AsType[*CallError](err)
+	return ok && call.Unreachable
 }
 
 // Error returns the function, endpoint and cause.
@@ -55,7 +63,7 @@ type callError struct {
 	// timedOut is true if the deadline passed without any response.
 	timedOut bool
 	// These correspond to the fields of CallError.
-	throttled, postponed bool
+	throttled, postponed, unreachable bool
 }
 
 // clientError describes an error of the gRPC client by its code, because gRPC's text varies.

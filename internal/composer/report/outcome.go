@@ -30,6 +30,8 @@ type Outcome struct {
 	Err    error
 	// Wake is when the status changes without an event, or zero.
 	Wake time.Time
+	// ChangedInput is true if the new status changes the pipeline's request, but causes no event.
+	ChangedInput bool
 }
 
 // An Ending says whether the XR's status shows the outcome, and whether a retry can help.
@@ -112,6 +114,9 @@ func (o Outcome) NeedsRetry() bool { return o.Err != nil || o.Ending == Outdated
 // StatusGracePeriod limits how long transient errors are retried without a status update.
 const StatusGracePeriod = time.Minute
 
+// OutageGracePeriod replaces it for periodic work whose function is unreachable, as during a node drain.
+const OutageGracePeriod = 5 * time.Minute
+
 // Abort returns an outcome if the reconcile must end without a status update: it has yielded, it is outdated, or its
 // failure is transient and recent. An XR that waits for a busy function gets the BusyTimeout, and its periodic
 // work can wait without limit.
@@ -123,13 +128,16 @@ func (r *Reporter) Abort(x *cluster.XR, in Input, m *Memory) (_ Outcome, aborted
 	if !in.Results.Complete && isOutdated(in.Failure) {
 		return Outcome{Ending: Outdated, Result: ResultOutdated}, true
 	}
-	if function.IsPostponed(in.Failure) {
+	isPostponed := function.IsPostponed(in.Failure)
+	if isPostponed && !function.IsUnreachable(in.Failure) {
 		return Outcome{Ending: Deferred, Result: ResultWaiting, Err: in.Failure}, true
 	}
 	call, isCall := errors.AsType[*function.CallError](in.Failure)
 	waitsAfterRestart := m.results == nil && isOnlyWaiting(x.Before, in.Failure)
 	limit := StatusGracePeriod
 	switch {
+	case isPostponed && !in.Unproven:
+		limit = OutageGracePeriod
 	case isCall && call.Throttled: // The function may be healthy, and is at its concurrency limit.
 		limit = max(limit, r.BusyTimeout)
 	case !IsWaitingForRevision(in.Failure) && !waitsAfterRestart:

@@ -54,6 +54,9 @@ type Input struct {
 	// Failure is the error of the earlier stages. Unreadable is true if the XR exceeds the limits for decoding it.
 	Failure    error
 	Unreadable bool
+	// Unproven is true if a rollout judges a revision by the XR's health, so that an outage must show at once.
+	// Only Abort reads it.
+	Unproven bool
 	// Responsive is the condition of the XR's circuit breaker.
 	Responsive    commonv1.Condition
 	ProtectedData xr.ProtectedData
@@ -114,7 +117,8 @@ func (r *Reporter) Status(ctx context.Context, c *cluster.Client, in Input, m *M
 	o := w.outcome(err)
 	w.recordEvents(o, d)
 	w.recordRejection(err)
-	o.Wake = w.wake(d)
+	o.Wake = d.healthExpires
+	o.ChangedInput = w.changedInput(d)
 	return o
 }
 
@@ -136,11 +140,10 @@ func (w *writer) outcome(writeErr error) Outcome {
 	return Outcome{Result: ResultSynced}
 }
 
-func (w *writer) wake(d draft) time.Time {
-	if x := &w.client.XR; d.ownsGeneration && !reflect.DeepEqual(x.Before.ObservedGeneration(), x.Latest.ObservedGeneration()) {
-		return w.Now // The pipeline may read this field, but xr.ChangeHash ignores it.
-	}
-	return d.healthExpires
+// changedInput reports a new status.observedGeneration, which the pipeline may read but xr.ChangeHash ignores.
+func (w *writer) changedInput(d draft) bool {
+	x := &w.client.XR
+	return d.ownsGeneration && !reflect.DeepEqual(x.Before.ObservedGeneration(), x.Latest.ObservedGeneration())
 }
 
 // PausedMessage is the message of a paused XR's Synced condition.
@@ -159,7 +162,7 @@ func (r *Reporter) Paused(ctx context.Context, c *cluster.Client, in Input, m *M
 		return Conclude(ResultPaused, fmt.Errorf("cannot set the Synced condition to ReconcilePaused: %w", err))
 	}
 	w.recordConditionEvents(d)
-	return Outcome{Result: ResultPaused, Wake: w.wake(d)}
+	return Outcome{Result: ResultPaused, ChangedInput: w.changedInput(d)}
 }
 
 // Terminating writes the status of an XR that only other finalizers hold. That of a foreground deletion can do so for a

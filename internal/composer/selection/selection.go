@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -112,6 +113,21 @@ func PolicyOf(ctx context.Context, cache client.Reader, composition string) (*v1
 		return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
 	}
 	return rollout.Governing(all.Items, composition), nil
+}
+
+// UsesUnproven reports whether any of the XRs uses a revision whose rollout has not completed. In doubt, it is true.
+func UsesUnproven(ctx context.Context, cache client.Reader, xrs []*unstructured.Unstructured) bool {
+	var all v1alpha1.RolloutPolicyList
+	if err := cache.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return true
+	}
+	for _, obj := range xrs {
+		used := xr.New(obj, false).Records().Revision.Name
+		if slices.ContainsFunc(all.Items, func(p v1alpha1.RolloutPolicy) bool { return p.Status.Unproven(used) != nil }) {
+			return true
+		}
+	}
+	return false
 }
 
 // teardownRevision keeps an XR in a Pipeline teardown on its own revision, unless the selected one has
