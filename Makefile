@@ -191,9 +191,12 @@ UNIT   := ./api/... ./cmd/... ./controllers/... ./docs ./examples/... ./hack/...
 test-ci test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
 # make test leaves these simulations to .ci/run. race-packages runs the rollouts, and test-ci the others.
-LARGE_FLEETS     := ArrivalAtALeanFleet|ChangeDoesNotWaitForRenewals|FanOut(Starts|Delays|Through)|NewXRBecomesReadyDuringAFanOut|PlacingAFleet|.*EndlessAllocations
+LARGE_FLEETS     := ArrivalAtALeanFleet|ChangeDoesNotWaitForRenewals|SmallChangeDoesNotWait|FanOut(Starts|Delays|Through)|NewXRBecomesReadyDuringAFanOut|PlacingAFleet|.*EndlessAllocations
 RANDOM_ROLLOUTS  := PropertiesHoldForAnyOrderOfEvents|RestartAtAnyPointNeverMovesARollout
 LONG_SIMULATIONS := ^Test($(LARGE_FLEETS)|$(RANDOM_ROLLOUTS)|CrashAtEveryWrite)
+
+# .ci/run leaves these to make test-all.
+LARGEST_FLEETS := TestPlacingAFleetTakesFewRuns//XRs200|TestChangeDoesNotWaitForRenewals/Nested|TestSmallChangeDoesNotWait/(Fifty|Nested|.*Upgrade)
 
 .PHONY: test
 test: controlplane ## Run the unit tests, the simulated scenarios and the main integration tests.
@@ -204,7 +207,7 @@ test: controlplane ## Run the unit tests, the simulated scenarios and the main i
 test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to make test and make test-race.
 	$(GO_TEST) -count 1 -tags integration,ci ./test/integration $(ARGS)
 	$(GO_TEST) -count 1 -tags integration,ci ./test/e2e/... ./test/sim/safety $(ARGS)
-	SEEDS=1 $(GO_TEST) -count 1 -skip 'TestPlacingAFleetTakesFewRuns//XRs200|TestChangeDoesNotWaitForRenewals/Nested' ./test/sim/scheduling $(ARGS)
+	SEEDS=1 $(GO_TEST) -count 1 -skip '$(LARGEST_FLEETS)' ./test/sim/scheduling $(ARGS)
 	$(GO_TEST) -count 1 -run TestCrashAtEveryWrite ./test/sim/scenarios $(ARGS)
 	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestTenantReaches|TestAPIServer' ./test/sim/safety ./test/sim/scenarios $(ARGS)
 

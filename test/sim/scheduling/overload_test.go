@@ -4,6 +4,7 @@
 package scheduling
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"sync"
@@ -32,6 +33,8 @@ type shape struct {
 	xrds, namespaces int
 	// nested makes each member a claim, whose XR composes a nested XR.
 	nested bool
+	// gadgets gives each idle XR a managed resource.
+	gadgets bool
 }
 
 // An overload is a platform with the shipped timers, and a fleet of idle XRs that share its function.
@@ -51,20 +54,23 @@ type overload struct {
 	// calledAt has the time of the last call of each idle XR, and longestGap the longest time between two.
 	calledAt   map[string]time.Time
 	longestGap time.Duration
+	// calls counts those of all XRs, and endedAt has the end of each XR's last one.
+	calls   int
+	endedAt map[string]time.Time
 }
 
 // newOverload has a function that serves the given number of calls at once.
 func newOverload(t *testing.T, s shape, slots int) *overload {
 	t.Helper()
-	o := &overload{shape: s, slots: make(chan struct{}, slots), calledAt: map[string]time.Time{}}
+	o := &overload{shape: s, slots: make(chan struct{}, slots), calledAt: map[string]time.Time{}, endedAt: map[string]time.Time{}}
 	env := framework.New(t).AsShipped()
 	o.platform = newPlatformIn(env, framework.AppKind, func(next functions.Handler) functions.Handler { return o.serve(env.Namespace, next) })
 	rollouttest.RunProvider(env)
 	o.kinds = []schema.GroupVersionKind{framework.AppKind}
 	if s.nested {
 		o.kinds[0] = framework.TeamKind
-		composition := o.CreateComposition(framework.XTeamKind, framework.Step("platform", nil))
-		o.MergePatch(composition, `{"spec":{"writeConnectionSecretsToNamespace":%q}}`, o.Namespace)
+		o.composition = o.CreateComposition(framework.XTeamKind, framework.Step("platform", nil))
+		o.MergePatch(o.composition, `{"spec":{"writeConnectionSecretsToNamespace":%q}}`, o.Namespace)
 	}
 	var names []string
 	for i := 1; i < s.xrds; i++ {
@@ -89,11 +95,12 @@ func (o *overload) serve(namespace string, scheduler functions.Handler) function
 		o.slots <- struct{}{}
 		defer func() { <-o.slots }()
 		<-time.After(o.record(nameOf(req)))
+		o.recordEnd(nameOf(req))
 		switch {
-		case req.GetInput() != nil:
-			return rollouttest.Function(namespace, "")(req)
 		case text(respond.Observed(req), "spec", "tenant") != "":
 			return composeMember(req), nil
+		case req.GetInput() != nil:
+			return rollouttest.Function(namespace, "")(req)
 		}
 		return scheduler(req)
 	}
@@ -102,6 +109,7 @@ func (o *overload) serve(namespace string, scheduler functions.Handler) function
 func (o *overload) record(name string) (cost time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.calls++
 	if strings.HasPrefix(name, idlePrefix) {
 		o.renewals++
 		if last, ok := o.calledAt[name]; ok {
@@ -112,12 +120,19 @@ func (o *overload) record(name string) (cost time.Duration) {
 	return o.cost
 }
 
+func (o *overload) recordEnd(name string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.endedAt[name] = time.Now()
+}
+
 // composeMember copies a required setting and a Gadget's reading to the status, and composes a grant
 // until spec.grantUntil. A claim's XR passes that work on to a nested XR, but drops the grant by
-// mistake until spec.mistakeUntil.
+// mistake until spec.mistakeUntil. The input's release labels the Gadget, and follows the value in the status.
 func composeMember(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 	rsp := respond.To(req)
 	spec := func(field string) string { return text(respond.Observed(req), "spec", field) }
+	release := cmp.Or(req.GetInput().GetFields()["release"].GetStringValue(), spec("release"))
 	compose := func(resource string, kind schema.GroupVersionKind, name string, fields object) {
 		obj := &unstructured.Unstructured{Object: fields}
 		obj.SetGroupVersionKind(kind)
@@ -140,6 +155,7 @@ func composeMember(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 	if nested := spec("nested"); nested != "" {
 		childSpec := framework.ComposedBy(nested)
 		childSpec["value"] = value
+		childSpec["release"] = release
 		for _, field := range []string{"tenant", "gadget", "grantUntil"} {
 			childSpec[field] = spec(field)
 		}
@@ -152,12 +168,12 @@ func composeMember(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return rsp
 	}
 	if name := spec("gadget"); name != "" {
-		compose("child", framework.GadgetKind, name, object{})
+		compose("child", framework.GadgetKind, name, object{"metadata": object{"labels": object{"release": release}}})
 	}
 	if isBefore("grantUntil") {
 		compose("grant", corev1.SchemeGroupVersion.WithKind("ConfigMap"), "grant", object{})
 	}
-	respond.Status(rsp, object{"value": value, "reading": reading})
+	respond.Status(rsp, object{"value": value + release, "reading": reading})
 	return rsp
 }
 
@@ -181,10 +197,11 @@ func (o *overload) add(name string, spec object) *unstructured.Unstructured {
 
 // addReaders creates members that require the returned ConfigMap.
 func (o *overload) addReaders(count int) (settings client.Object, readers []*unstructured.Unstructured) {
-	settings = o.ConfigMap("settings", nil, map[string]string{"value": "first"})
+	name := fmt.Sprint("setting-of-", count)
+	settings = o.ConfigMap(name, nil, map[string]string{"value": "first"})
 	o.Create(settings)
 	for i := range count {
-		readers = append(readers, o.add(fmt.Sprint("reader-", i), object{"settings": "settings"}))
+		readers = append(readers, o.add(fmt.Sprint(name, "-reader-", i), object{"settings": name}))
 	}
 	return settings, readers
 }
@@ -216,7 +233,12 @@ func (o *overload) grow(size int, cost time.Duration) (expectUnwritten func()) {
 	for o.idle < size {
 		kind := o.kinds[len(added)%len(o.kinds)]
 		tenant := o.tenants[len(added)%len(o.tenants)]
-		added = append(added, o.member(kind, tenant, fmt.Sprint(idlePrefix, o.idle), object{}))
+		name := fmt.Sprint(idlePrefix, o.idle)
+		spec := object{}
+		if o.gadgets {
+			spec["gadget"] = name
+		}
+		added = append(added, o.member(kind, tenant, name, spec))
 		o.idle++
 		if o.nested {
 			o.idle++

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -38,6 +39,9 @@ type platform struct {
 	// kind is that of the deployments: an XR kind or a claim kind.
 	kind  schema.GroupVersionKind
 	parts string // the Composition of partKind
+	// composition is that of the deployments.
+	composition *v1.Composition
+	server      *functions.Server
 	// lean gives new deployments a size, which selects scheduleLean.
 	lean bool
 }
@@ -55,9 +59,10 @@ func newPlatformIn(env *framework.Env, kind schema.GroupVersionKind, wrap func(f
 	if wrap != nil {
 		handler = wrap(handler)
 	}
-	p.ServeFunction("platform", scenario.WithLongTTL(handler)).CountOnly()
+	p.server = p.ServeFunction("platform", scenario.WithLongTTL(handler))
+	p.server.CountOnly()
 	p.parts = p.CreateComposition(partKind, framework.Step("platform", nil)).Name
-	p.CreateComposition(xrKindOf(kind), framework.Step("platform", nil))
+	p.composition = p.CreateComposition(xrKindOf(kind), framework.Step("platform", nil))
 	return p
 }
 

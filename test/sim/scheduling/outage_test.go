@@ -1,0 +1,208 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package scheduling
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
+)
+
+// unsynced returns the idle XRs that have not been Synced all the time since the given one.
+func (o *overload) unsynced(since time.Time) sets.Set[string] {
+	names := sets.New[string]()
+	for _, kind := range []schema.GroupVersionKind{xrKindOf(o.kinds[0]), partKind} {
+		list := &unstructured.UnstructuredList{}
+		list.SetGroupVersionKind(kind)
+		o.Must(o.Client.List(o.T.Context(), list))
+		for _, xr := range list.Items {
+			name := xr.GetName()
+			if claim := text(xr.Object, "spec", "claimRef", "name"); claim != "" {
+				name = claim
+			}
+			if !strings.HasPrefix(name, idlePrefix) || text(xr.Object, "spec", "tenant") != o.Namespace {
+				continue
+			}
+			synced := framework.FindCondition(&xr, "Synced")
+			changed, err := time.Parse(time.RFC3339, text(synced, "lastTransitionTime"))
+			o.Must(err)
+			if synced["status"] != "True" || !changed.Before(since.Truncate(time.Second)) {
+				names.Insert(name)
+			}
+		}
+	}
+	return names
+}
+
+// interrupted returns the XRs whose call has ended since the function stopped. It has lost its connection.
+func (o *overload) interrupted(stopped time.Time) sets.Set[string] {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	names := sets.New[string]()
+	for name, at := range o.endedAt {
+		if !at.Before(stopped.Add(-time.Second)) {
+			names.Insert(name, strings.TrimSuffix(name, "-nested"))
+		}
+	}
+	return names
+}
+
+func TestOnlyChangedXRsReportABriefOutage(t *testing.T) {
+	cases := map[string]struct {
+		shape
+		xrs  int
+		cost time.Duration
+	}{
+		"Healthy":      {xrs: 100, cost: 20 * time.Millisecond},
+		"Overloaded":   {xrs: 400, cost: callCost},
+		"NestedClaims": {shape: shape{nested: true}, xrs: 100, cost: 20 * time.Millisecond},
+	}
+	if testing.Short() {
+		delete(cases, "Overloaded")
+		delete(cases, "NestedClaims")
+	}
+	t.Parallel()
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			framework.Scenario(t, func(t *testing.T) {
+				o := newOverload(t, tc.shape, 2)
+				settings, readers := o.addReaders(1)
+				edited := o.add("edited", object{})
+				o.grow(tc.xrs, tc.cost)
+				for _, outage := range []time.Duration{15 * time.Second, 2 * time.Minute} {
+					o.expectBriefOutage(outage, func() {
+						o.MergePatch(edited, `{"spec":{"value":%q}}`, outage)
+						o.MergePatch(settings, `{"data":{"value":%q}}`, outage)
+						if !o.nested { // A claim does not copy that condition.
+							o.WaitSyncError(edited, "unavailable")
+							o.WaitSyncError(readers[0], "unavailable")
+						}
+					})
+					o.awaitValue(outage.String(), edited, readers[0])
+				}
+			})
+		})
+	}
+}
+
+// expectBriefOutage stops the function for a time, and calls meanwhile, which must return within it.
+func (o *overload) expectBriefOutage(outage time.Duration, meanwhile func()) {
+	o.T.Helper()
+	// The next responses expire during the outage.
+	<-time.After(time.Until(o.oldestCall().Add(framework.SDKTTL - 5*time.Second)))
+	stopped := time.Now()
+	o.server.Stop()
+	meanwhile()
+	if took := time.Since(stopped); took > outage && framework.IsSimulated() {
+		o.T.Errorf("the changed XRs have reported the outage after %s", took)
+	}
+	<-time.After(time.Until(stopped.Add(outage)))
+	interrupted := o.interrupted(stopped)
+	postponed := o.calledBefore(time.Now().Add(-framework.SDKTTL))
+	o.setCost(20 * time.Millisecond) // The function is not saturated.
+	o.Must(o.server.Restart())
+
+	returned := time.Now()
+	o.await(func() (bool, string) {
+		late := o.calledBefore(returned.Add(-framework.SDKTTL))
+		return late == 0, fmt.Sprintf("%d XRs are not renewed", late)
+	})
+	took := time.Since(returned).Round(time.Second)
+	o.T.Logf("An outage of %s interrupted %d calls, and postponed %d renewals until at most %s after its end", outage, len(interrupted), postponed, took)
+	if postponed == 0 || took > 2*time.Minute && framework.IsSimulated() {
+		o.T.Error("want postponed renewals, and all of them within two minutes")
+	}
+	if lost := o.unsynced(stopped).Difference(interrupted); len(lost) > 0 {
+		o.T.Errorf("%d idle XRs have lost Synced: %v", len(lost), sets.List(lost))
+	}
+}
+
+func (o *overload) oldestCall() time.Time {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return slices.MinFunc(slices.Collect(maps.Values(o.calledAt)), time.Time.Compare)
+}
+
+func TestAllXRsReportALongOutage(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		o := newOverload(t, shape{}, 2)
+		o.grow(30, 0)
+		stopped := time.Now().Add(time.Second)
+		<-time.After(time.Second)
+		o.server.Stop()
+		<-time.After(4 * time.Minute)
+		if lost := o.unsynced(stopped).Difference(o.interrupted(stopped)); len(lost) > 0 {
+			t.Errorf("%d XRs have lost Synced after four minutes", len(lost))
+		}
+		for len(o.unsynced(stopped)) < o.idle {
+			if time.Since(stopped) > 10*time.Minute {
+				t.Fatalf("only %d of %d XRs have lost Synced after ten minutes", len(o.unsynced(stopped)), o.idle)
+			}
+			<-time.After(10 * time.Second)
+		}
+		o.Must(o.server.Restart())
+		o.await(func() (bool, string) {
+			failing := o.unsynced(time.Now().Add(time.Minute))
+			return len(failing) == 0, fmt.Sprint(sets.List(failing))
+		})
+	})
+}
+
+// The release calls a new function, which fails from the canary's first renewal on.
+func TestRolloutHaltsIfTheCanaryCannotReachItsFunction(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		policy          string
+		nested, crashes bool
+	}{
+		"CrashDuringTheSoak":      {policy: "steps: [{count: 1, soak: 3m}]", crashes: true},
+		"DownDuringTheSoak":       {policy: "steps: [{count: 1, soak: 3m}]"},
+		"DownDuringTheTrial":      {policy: "settlingTime: 2m, steps: [{count: 1}]"},
+		"DownForItsNestedXRsOnly": {policy: "steps: [{count: 1, soak: 3m}]", nested: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			framework.Scenario(t, func(t *testing.T) {
+				env := rollouttest.New(framework.New(t).AsShipped())
+				env.Define(framework.AppKind, env.Step("size: small"))
+				env.CreateFleet(framework.AppKind, 3)
+				stable := env.Govern(tc.policy)
+
+				server := env.ServeFunction("next", rollouttest.Function(env.Namespace, "large"))
+				step := framework.Step(env.FunctionName("next"), object{})
+				if tc.nested {
+					step = env.Step("size: large, nested: " + env.AddComposition(framework.AppKind, "nested", step))
+				}
+				env.Retarget(func() { env.SetStep(step) })
+				env.ApproveDeletions("child") // The nested XR replaces a Gadget.
+				env.Eventually("the canary", func() (bool, string) {
+					return env.Current().Status.Updated == 1, "no XR has moved"
+				})
+				<-time.After(20 * time.Second)
+				if tc.crashes {
+					server.Handle(func(*fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) { panic("out of memory") })
+				} else {
+					server.Stop()
+				}
+
+				<-time.After(3 * time.Minute)
+				s := env.Wait(watchv1alpha1.ReasonTooManyFailures)
+				if s.StableRevision != stable || s.Updated != 1 {
+					t.Errorf("%d XRs have moved, and revision %q is stable", s.Updated, s.StableRevision)
+				}
+			})
+		})
+	}
+}
