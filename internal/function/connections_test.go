@@ -229,7 +229,10 @@ func TestCallUnavailableFunction(t *testing.T) {
 	c := connect(t, i, func(config *ConnectionsConfig) { config.ConnectTimeout = connectTimeout })
 
 	_, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{}))
-	want := &CallError{Function: "f", Endpoint: s.Address, Code: codes.Unavailable, Cause: `connection error: desc = "transport: Error while dialing: connect: connection refused"`}
+	want := &CallError{
+		Function: "f", Endpoint: s.Address, Code: codes.Unavailable, Unreachable: true,
+		Cause: `connection error: desc = "transport: Error while dialing: connect: connection refused"`,
+	}
 	got := &CallError{}
 	if !errors.As(err, &got) || !cmp.Equal(got, want) {
 		t.Fatalf("got %v, want %v", err, want)
