@@ -27,20 +27,20 @@ func withBlockedQueue(t *testing.T, enqueue func(*fixture), order ...string) {
 	})
 }
 
-func TestFanOutsRotateAndTheOldestGetsEverySecondStart(t *testing.T) {
+func TestFanOutsRotateAndTheOldestKeepsHalfOfTheStarts(t *testing.T) {
 	withBlockedQueue(t, func(f *fixture) {
 		f.notify(release, numbered("r", 6)...)
 		f.notify(setting, "s0", "s1")
 		f.notify(status, "status")
 		f.notify(bulk, "listed")
-	}, "r0", "r1", "s0", "r2", "status", "r3", "listed", "r4", "s1", "r5")
+	}, "r0", "s0", "r1", "status", "r2", "listed", "r3", "s1", "r4", "r5")
 }
 
 func TestFanOutGetsOnePlaceForAllItsTenants(t *testing.T) {
 	withBlockedQueue(t, func(f *fixture) {
 		f.notify(release, "a/0", "a/1", "b/0", "c/0")
 		f.notify(setting, "a/s0", "a/s1")
-	}, "a/0", "b/0", "a/s0", "c/0", "a/s1", "a/1")
+	}, "a/0", "a/s0", "b/0", "a/s1", "c/0", "a/1")
 }
 
 func TestXRWaitsInItsSmallestFanOut(t *testing.T) {
@@ -48,7 +48,7 @@ func TestXRWaitsInItsSmallestFanOut(t *testing.T) {
 		f.notify(release, "r0", "r1", "r2", "r3", "r4", "before")
 		f.notify(setting, "before", "after")
 		f.notify(release, "after")
-	}, "r0", "r1", "before", "r2", "after", "r3", "r4")
+	}, "r0", "before", "r1", "after", "r2", "r3", "r4")
 }
 
 func TestFanOutKeepsItsPlaceWhenAnXRLeavesIt(t *testing.T) {
@@ -65,7 +65,7 @@ func TestDeadlineOvertakesAReleaseOnlyWhenItExpires(t *testing.T) {
 		f.AddAfter(requestOf("later"), time.Hour)
 		f.notify(release, "r0", "r1", "r2", "r3", "later", "r4", "before", "during")
 		<-time.After(time.Second)
-	}, "r0", "r1", "before", "r2", "during", "r3", "later", "r4")
+	}, "r0", "before", "r1", "during", "r2", "r3", "later", "r4")
 }
 
 func TestChangeDoesNotWaitForTheRetriesOfAFleet(t *testing.T) {
@@ -74,7 +74,7 @@ func TestChangeDoesNotWaitForTheRetriesOfAFleet(t *testing.T) {
 			f.AddAfter(requestOf(xr), 0)
 		}
 		f.notify(setting, "failed4")
-	}, "failed0", "failed1", "failed4", "failed2", "failed3")
+	}, "failed0", "failed4", "failed1", "failed2", "failed3")
 }
 
 func TestWritesBelongToTheFanOutThatStartedTheReconcile(t *testing.T) {

@@ -82,7 +82,7 @@ func (l *line) pop(workers *pool) *item {
 	}
 	it := t.item
 	it.next.fanOut = t.fanOut
-	l.queuesFor(it.next.priority).rotate(t)
+	l.queuesFor(it.next.priority).rotate(t, workers)
 	l.remove(it)
 	if it.next.priority == priority.Periodic {
 		l.aheadOfPeriodic = 0
@@ -101,37 +101,45 @@ func (l *line) pop(workers *pool) *item {
 // fanOutQueues holds the work of one priority. It rotates among fan-outs, so that a small change does
 // not wait for a large one, and within a fan-out among tenants. Fan-outs of the same size share a queue.
 //
-// Every second start goes to the fan-out that has waited longest. A large change thus keeps half of the
-// workers, however many small ones arrive after it.
+// The fan-out that has waited longest is never overtaken twice in a row. A large change thus keeps half
+// of the starts, however many small ones arrive after it.
 type fanOutQueues struct {
 	rotation[int, tenantQueues]
 
-	issued       int // the number of the last ticket
-	oldestIsNext bool
+	issued int // the number of the last ticket
+	// overtaken is true if the last start has overtaken the oldest fan-out.
+	overtaken bool
 }
 
 // first returns the next ticket that may take a worker, or nil.
-func (f *fanOutQueues) first(workers *pool) (next *ticket) {
+func (f *fanOutQueues) first(workers *pool) *ticket {
+	if f.overtaken {
+		return f.oldest(workers)
+	}
 	for tenants := range f.queues() {
-		t := tenants.first(workers)
-		if t == nil {
-			continue
-		}
-		if !f.oldestIsNext {
+		if t := tenants.first(workers); t != nil {
 			return t
 		}
-		if next == nil || t.number < next.number {
-			next = t
+	}
+	return nil
+}
+
+// oldest is like first, but takes the ticket from the fan-out that has waited longest.
+func (f *fanOutQueues) oldest(workers *pool) (oldest *ticket) {
+	for tenants := range f.queues() {
+		t := tenants.first(workers)
+		if t != nil && (oldest == nil || t.number < oldest.number) {
+			oldest = t
 		}
 	}
-	return next
+	return oldest
 }
 
 // rotate moves the fan-out and the tenant of a ticket that is about to start to the back.
-func (f *fanOutQueues) rotate(t *ticket) {
+func (f *fanOutQueues) rotate(t *ticket, workers *pool) {
+	f.overtaken = t != f.oldest(workers)
 	f.queue(t.fanOut).moveToBack(t.tenant)
 	f.moveToBack(t.fanOut)
-	f.oldestIsNext = !f.oldestIsNext
 }
 
 func (f *fanOutQueues) push(t *ticket) {

@@ -52,8 +52,8 @@ func (o *overload) interrupted(stopped time.Time) sets.Set[string] {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	names := sets.New[string]()
-	for name, at := range o.endedAt {
-		if !at.Before(stopped.Add(-time.Second)) {
+	for name, call := range o.ended {
+		if !call.at.Before(stopped.Add(-time.Second)) {
 			names.Insert(name, strings.TrimSuffix(name, "-nested"))
 		}
 	}

@@ -54,15 +54,20 @@ type overload struct {
 	// calledAt has the time of the last call of each idle XR, and longestGap the longest time between two.
 	calledAt   map[string]time.Time
 	longestGap time.Duration
-	// calls counts those of all XRs, and endedAt has the end of each XR's last one.
-	calls   int
-	endedAt map[string]time.Time
+	// calls counts those of all XRs, and ended has the last call of each XR that has ended.
+	calls int
+	ended map[string]endedCall
+}
+
+type endedCall struct {
+	at      time.Time
+	release string
 }
 
 // newOverload has a function that serves the given number of calls at once.
 func newOverload(t *testing.T, s shape, slots int) *overload {
 	t.Helper()
-	o := &overload{shape: s, slots: make(chan struct{}, slots), calledAt: map[string]time.Time{}, endedAt: map[string]time.Time{}}
+	o := &overload{shape: s, slots: make(chan struct{}, slots), calledAt: map[string]time.Time{}, ended: map[string]endedCall{}}
 	env := framework.New(t).AsShipped()
 	o.platform = newPlatformIn(env, framework.AppKind, func(next functions.Handler) functions.Handler { return o.serve(env.Namespace, next) })
 	rollouttest.RunProvider(env)
@@ -95,7 +100,7 @@ func (o *overload) serve(namespace string, scheduler functions.Handler) function
 		o.slots <- struct{}{}
 		defer func() { <-o.slots }()
 		<-time.After(o.record(nameOf(req)))
-		o.recordEnd(nameOf(req))
+		o.recordEnd(req)
 		switch {
 		case text(respond.Observed(req), "spec", "tenant") != "":
 			return composeMember(req), nil
@@ -120,10 +125,15 @@ func (o *overload) record(name string) (cost time.Duration) {
 	return o.cost
 }
 
-func (o *overload) recordEnd(name string) {
+func (o *overload) recordEnd(req *fnv1.RunFunctionRequest) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.endedAt[name] = time.Now()
+	o.ended[nameOf(req)] = endedCall{at: time.Now(), release: releaseOf(req)}
+}
+
+// releaseOf returns the release in the input, or else the one that a parent has passed on.
+func releaseOf(req *fnv1.RunFunctionRequest) string {
+	return cmp.Or(req.GetInput().GetFields()["release"].GetStringValue(), text(respond.Observed(req), "spec", "release"))
 }
 
 // composeMember copies a required setting and a Gadget's reading to the status, and composes a grant
@@ -132,7 +142,7 @@ func (o *overload) recordEnd(name string) {
 func composeMember(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 	rsp := respond.To(req)
 	spec := func(field string) string { return text(respond.Observed(req), "spec", field) }
-	release := cmp.Or(req.GetInput().GetFields()["release"].GetStringValue(), spec("release"))
+	release := releaseOf(req)
 	compose := func(resource string, kind schema.GroupVersionKind, name string, fields object) {
 		obj := &unstructured.Unstructured{Object: fields}
 		obj.SetGroupVersionKind(kind)

@@ -78,6 +78,18 @@ func (o *overload) totalCalls() int {
 	return o.calls
 }
 
+// calledWith counts the XRs whose last call had the release.
+func (o *overload) calledWith(release string) (count int) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, call := range o.ended {
+		if call.release == release {
+			count++
+		}
+	}
+	return count
+}
+
 // awaitValue waits until the status of each XR has the value, with any release.
 func (o *overload) awaitValue(value string, xrs ...*unstructured.Unstructured) {
 	o.T.Helper()
@@ -117,6 +129,9 @@ func TestSmallChangeDoesNotWaitForALargeOne(t *testing.T) {
 func changeDuringALargeOne(o *overload, sizes []int, large largeChange) {
 	// A change waits for the reconciles that have started, and then shares the calls with the large one.
 	limit := 80
+	if o.namespaces > 1 {
+		limit *= 3 // The readers' namespace gets three of the 30 workers.
+	}
 	spec := object{"gadget": "database"}
 	if o.nested {
 		limit *= 3
@@ -168,49 +183,49 @@ func changeDuringALargeOne(o *overload, sizes []int, large largeChange) {
 	}
 }
 
-// In a FIFO queue, a release would take one call for each XR. It may take two.
 func TestLargeChangeKeepsHalfOfTheCalls(t *testing.T) {
 	skipLargeFleetIfShort(t)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
+		const databases = 30
 		o := newOverload(t, shape{gadgets: true}, 2)
 		small, readers := o.addReaders(20)
-		medium, _ := o.addReaders(40)
-		var databases []string
-		for i := range 30 {
-			databases = append(databases, o.add(fmt.Sprint("database-", i), object{"gadget": fmt.Sprint("database-", i)}).GetName())
+		medium, moreReaders := o.addReaders(40)
+		readers = append(readers, moreReaders...)
+		for i := range databases {
+			o.add(fmt.Sprint("database-", i), object{"gadget": fmt.Sprint("database-", i)})
 		}
-		o.grow(300, callCost)
-		fleet := o.idle + len(databases) // The readers are last in the release.
+		o.grow(200, callCost)
+		fleet := o.idle + databases + len(readers)
+		// A FIFO queue would need these calls. On a new revision, a reader needs a second call for its
+		// requirement. The reconciles that have started before the release must end.
+		inOrder := fleet + len(readers) + 30
 
-		measure := func(release string, callsPerXR int, meanwhile func(second int)) {
+		measure := func(release string, limit int, meanwhile func(second int)) {
 			o.settleQuickly()
-			o.release(release)
-			waitSimulated(time.Second) // The Composition has a new revision.
 			began := time.Now()
 			before := o.totalCalls()
-			for second := 0; o.calledBefore(began.Add(-time.Second)) > 0; second++ {
+			o.release(release)
+			for second := 0; o.calledWith(release) < fleet; second++ {
 				if time.Since(began) > framework.SimulatedTimeout {
-					t.Fatalf("the release %s has not reached %d XRs", release, o.calledBefore(began))
+					t.Fatalf("the release %s has reached %d of %d XRs", release, o.calledWith(release), fleet)
 				}
-				meanwhile(second)
 				<-time.After(time.Second)
+				meanwhile(second)
 			}
 			calls := o.totalCalls() - before
 			t.Logf("The release %s took %s, and %d calls", release, time.Since(began).Round(time.Second), calls)
-			const started = 30 // The calls of the reconciles that run at the end.
-			if limit := callsPerXR*fleet + started; calls > limit && framework.IsSimulated() {
+			if calls > limit && framework.IsSimulated() {
 				t.Errorf("want at most %d calls", limit)
 			}
 		}
-		measure("alone", 1, func(int) {})
-		measure("beside-others", 2, func(second int) {
+		measure("alone", inOrder, func(int) {})
+		measure("beside-others", 2*inOrder, func(second int) {
 			o.MergePatch(small, `{"data":{"note":"%d"}}`, second)
 			o.MergePatch(medium, `{"data":{"note":"%d"}}`, second)
 			for i := range 3 {
-				setReading(o.Env, o.Object(framework.GadgetKind, databases[(3*second+i)%len(databases)]), fmt.Sprint(second))
+				gadget := o.Object(framework.GadgetKind, fmt.Sprint("database-", (3*second+i)%databases))
+				setReading(o.Env, gadget, fmt.Sprint(second))
 			}
 		})
-		o.settleQuickly()
-		o.awaitValue("firstbeside-others", readers...)
 	})
 }
