@@ -37,8 +37,8 @@ type WatchConfig struct {
 	// Client reads XRDs, revisions and functions from a cache.
 	Client client.Reader
 	Engine *engine.Engine
-	// RolledOut delivers Functions whose pods were replaced and whose cached responses were
-	// evicted.
+	// RolledOut delivers Functions whose changed pod template has rolled out, and whose cached
+	// responses were evicted.
 	RolledOut <-chan event.GenericEvent
 }
 

@@ -9,13 +9,9 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
@@ -42,12 +38,8 @@ type Responses interface {
 type connectionReconciler struct {
 	client      client.Reader
 	connections Connections
-	// responses is nil if the function runtime is external. Otherwise a completed rollout evicts
-	// the function's responses and closes its connection, because the old pods may be configured
-	// differently and keep serving while they terminate.
-	responses Responses
-	// rolledOut is notified after the responses have been evicted.
-	rolledOut chan<- event.GenericEvent
+	// rollouts is nil if the function runtime is external.
+	rollouts *rolloutHandler
 }
 
 // Reconcile closes the connection to the named function.
@@ -75,37 +67,10 @@ func (r *connectionReconciler) setupWithManager(mgr ctrl.Manager) error {
 		Named("function").
 		For(&pkgv1.Function{}).
 		Watches(&pkgv1.FunctionRevision{}, handler.EnqueueRequestsFromMapFunc(requestsForFunctionID))
-	if r.responses != nil {
-		b = b.Watches(&appsv1.Deployment{}, handler.EnqueueRequestsFromMapFunc(r.onRollout), builder.WithPredicates(rolloutCompleted))
+	if r.rollouts != nil {
+		b = b.Watches(&appsv1.Deployment{}, r.rollouts)
 	}
 	return b.Complete(r)
-}
-
-func (r *connectionReconciler) onRollout(ctx context.Context, deployment client.Object) []reconcile.Request {
-	requests := requestsForLabel(deployment, labelFunction)
-	revision := &pkgv1.FunctionRevision{}
-	if r.client.Get(ctx, client.ObjectKey{Name: deployment.GetLabels()[LabelRevision]}, revision) == nil && pkgv1.IsExternal(revision) {
-		requests = requestsForFunctionID(ctx, revision)
-	}
-	for _, req := range requests {
-		r.responses.Forget(req.Name)
-		select {
-		case r.rolledOut <- event.GenericEvent{Object: &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: req.Name}}}:
-		case <-ctx.Done():
-		}
-	}
-	return requests
-}
-
-// rolloutCompleted accepts the Deployment update that completes a rollout.
-var rolloutCompleted = predicate.Funcs{
-	CreateFunc: func(event.CreateEvent) bool { return false },
-	DeleteFunc: func(event.DeleteEvent) bool { return false },
-	UpdateFunc: func(e event.UpdateEvent) bool {
-		before, oldOK := e.ObjectOld.(*appsv1.Deployment)
-		after, newOK := e.ObjectNew.(*appsv1.Deployment)
-		return oldOK && newOK && !rolledOut(before) && rolledOut(after)
-	},
 }
 
 func requestsForFunctionID(_ context.Context, revision client.Object) []reconcile.Request {

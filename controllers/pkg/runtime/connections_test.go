@@ -8,11 +8,9 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
@@ -49,28 +47,6 @@ func TestConnectionReconciler(t *testing.T) {
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("closed connections (-want +got):\n%s", diff)
-			}
-		})
-	}
-}
-
-func TestRolloutCompletedPredicate(t *testing.T) {
-	deployment := func(replicas, updated, available int32) *appsv1.Deployment {
-		return &appsv1.Deployment{Status: appsv1.DeploymentStatus{Replicas: replicas, UpdatedReplicas: updated, AvailableReplicas: available}}
-	}
-	cases := map[string]struct {
-		before, after *appsv1.Deployment
-		want          bool
-	}{
-		"LastOldPodRemoved": {before: deployment(2, 1, 2), after: deployment(1, 1, 1), want: true},
-		"NewPodStarted":     {before: deployment(1, 0, 1), after: deployment(2, 1, 1)},
-		"Unchanged":         {before: deployment(1, 1, 1), after: deployment(1, 1, 1)},
-		"ScaledToZero":      {before: deployment(1, 1, 1), after: deployment(0, 0, 0)},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			if got := rolloutCompleted.Update(event.UpdateEvent{ObjectOld: tc.before, ObjectNew: tc.after}); got != tc.want {
-				t.Errorf("connections are closed: %t, want %t", got, tc.want)
 			}
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
@@ -34,8 +35,8 @@ type Config struct {
 	Client      client.Client
 	Connections Connections
 	Responses   Responses
-	// RolledOut receives each Function whose rollout completed, after its cached responses were
-	// evicted. Sends block, so the channel must have a reader.
+	// RolledOut receives each Function whose changed pod template has rolled out, after its cached
+	// responses were evicted. Sends block, so the channel must have a reader.
 	RolledOut chan<- event.GenericEvent
 	// WatchRollouts watches the Deployments of Functions even if Runtime is nil.
 	WatchRollouts bool
@@ -106,8 +107,9 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	connections := &connectionReconciler{client: c.Client, connections: c.Connections}
 	controllers := []managedController{connections}
 	if c.Runtime != nil || c.WatchRollouts {
-		connections.responses = c.Responses
-		connections.rolledOut = c.RolledOut
+		connections.rollouts = &rolloutHandler{
+			client: c.Client, connections: c.Connections, responses: c.Responses, rolledOut: c.RolledOut, changed: sets.New[string](),
+		}
 	}
 	if c.Runtime != nil {
 		controllers = append(controllers, newRuntime(c, mgr.GetEventRecorder(ManagedBy))...)
