@@ -7,6 +7,7 @@
 // unchanged, including credentials, and supports HTTP/2 and streaming watches.
 // [InProcess] returns a proxy that needs no network instead.
 //   - [Proxy.Down] closes and refuses connections until [Proxy.Up].
+//   - [Proxy.Silence] discards the data of open connections without closing them.
 //   - [Proxy.Cut] terminates open watches.
 //   - [Proxy.Freeze] keeps watches open but forwards nothing.
 //   - [Proxy.Inject] delays, hangs or fails requests, or drops their responses.

@@ -34,6 +34,7 @@ type Proxy struct {
 	transport *http.Transport
 	forward   *httputil.ReverseProxy
 	lagging   atomic.Int64 // reads that a Lag is holding back
+	silences  atomic.Int64 // calls of Silence
 
 	// serveLock guards serving. It is held during shutdown so that concurrent Down calls also wait.
 	serveLock sync.Mutex
@@ -146,7 +147,7 @@ func (p *Proxy) Up() error {
 	if err != nil {
 		return err
 	}
-	p.serving = serve(listener, p.identity, http.HandlerFunc(p.handle))
+	p.serving = serve(silenceableListener{Listener: listener, silences: &p.silences}, p.identity, http.HandlerFunc(p.handle))
 	return nil
 }
 
