@@ -19,14 +19,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
-// OperatorOptions returns the base options for tests: no listeners, no resync that could hide a
-// missed event, and a lease that survives an overloaded machine.
+// OperatorOptions returns the base options for tests: no listeners, and no resync that could hide a
+// missed event.
 func OperatorOptions() app.Options {
 	o := app.NewOptions()
 	o.MetricsBindAddress, o.HealthProbeBindAddress = "0", "0"
 	o.LogLevel = app.LogLevelError
 	o.SyncInterval = 10 * 365 * 24 * time.Hour
-	o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = time.Minute, 50*time.Second
 	return o
 }
 

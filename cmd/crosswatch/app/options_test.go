@@ -109,7 +109,7 @@ func TestValidate(t *testing.T) {
 			},
 		},
 		"FractionalLeaseDuration": {
-			change: func(o *Options) { o.LeaderElectLeaseDuration = 50500 * time.Millisecond },
+			change: func(o *Options) { o.LeaderElectLeaseDuration = 60500 * time.Millisecond },
 			want:   []string{"--leader-elect-lease-duration"},
 		},
 		"RenewedTooLate": {
@@ -117,7 +117,7 @@ func TestValidate(t *testing.T) {
 			want:   []string{"--leader-elect-renew-deadline"},
 		},
 		"RetriedTooLate": {
-			change: func(o *Options) { o.LeaderElectRetryPeriod = 35 * time.Second },
+			change: func(o *Options) { o.LeaderElectRetryPeriod = 45 * time.Second },
 			want:   []string{"--leader-elect-retry-period"},
 		},
 		"NoLease": {

@@ -42,9 +42,11 @@ type Timing struct {
 	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
 }
 
-// DefaultTiming returns the defaults of the --leader-elect flags.
+// DefaultTiming returns the defaults of the --leader-elect flags. The renew deadline outlasts a
+// connection that is dropped silently: client-go replaces it after 45 seconds, when it has been idle
+// for 30 and an HTTP/2 ping has gone unanswered for 15.
 func DefaultTiming() Timing {
-	return Timing{LeaseDuration: 50 * time.Second, RenewDeadline: 40 * time.Second, RetryPeriod: time.Second}
+	return Timing{LeaseDuration: 60 * time.Second, RenewDeadline: 50 * time.Second, RetryPeriod: time.Second}
 }
 
 // A CacheMonitor decides whether the caches of this process can be trusted.

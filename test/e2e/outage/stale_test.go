@@ -156,11 +156,7 @@ func newReplicaEnv(t *testing.T, kind string) *replicaEnv {
 }
 
 // elected enables leader election with the default timing.
-func elected(o *app.Options, _ *rest.Config) {
-	defaults := app.NewOptions()
-	o.LeaderElect = true
-	o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = defaults.LeaderElectLeaseDuration, defaults.LeaderElectRenewDeadline
-}
+func elected(o *app.Options, _ *rest.Config) { o.LeaderElect = true }
 
 func proxied(_ *app.Options, cfg *rest.Config) { *cfg = *cluster.proxy.Config() }
 

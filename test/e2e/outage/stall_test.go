@@ -35,6 +35,26 @@ func TestLeaderSurvivesSuspendedAPIServer(t *testing.T) {
 	}
 }
 
+func TestLeaderSurvivesSilentlyDroppedConnections(t *testing.T) {
+	env := newReplicaEnv(t, "Silenced")
+	env.startReplica(elected, proxied) // fails the test if it exits
+	env.populate()
+	leader := env.leader()
+
+	cluster.proxy.Silence()
+
+	// The change arrives only after the client has given up the silent connection.
+	env.expectPropagation()
+	reconnected := time.Now()
+	env.Eventually("the Lease to be renewed", func() (bool, string) {
+		renewed := env.lease().Spec.RenewTime
+		return renewed.After(reconnected), renewed.String()
+	})
+	if got := env.leader(); got != leader {
+		t.Errorf("the leader changed from %q to %q", leader, got)
+	}
+}
+
 func TestFrozenWatchIsReportedAsIdle(t *testing.T) {
 	env := newReplicaEnv(t, "Sleeper")
 	env.startReplica(proxied)
@@ -55,7 +75,12 @@ func TestFrozenWatchIsReportedAsIdle(t *testing.T) {
 
 func (env *replicaEnv) leader() string {
 	env.T.Helper()
+	return ptr.Deref(env.lease().Spec.HolderIdentity, "")
+}
+
+func (env *replicaEnv) lease() *coordinationv1.Lease {
+	env.T.Helper()
 	lease := &coordinationv1.Lease{}
 	env.Must(env.Client.Get(env.T.Context(), client.ObjectKey{Namespace: installation.Namespace, Name: "crosswatch-leader-election"}, lease))
-	return ptr.Deref(lease.Spec.HolderIdentity, "")
+	return lease
 }

@@ -96,7 +96,7 @@ func TestStatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	// This cleanup runs after the XRs are deleted, so it triggers no reconciles.
 	t.Cleanup(func() { env.DeleteAll(corev1.SchemeGroupVersion.WithKind("ConfigMap")) })
 	// Use the binary, because the race detector would double the duration of this test.
-	env.StartProcess("--status-interval="+interval.String(), "--leader-elect-lease-duration=1m", "--leader-elect-renew-deadline=50s")
+	env.StartProcess("--status-interval=" + interval.String())
 	env.ServeFunction("hoarder", requireMany)
 	kind := env.DefineKind("Hoard")
 	env.CreateComposition(kind, framework.Step("hoarder", nil))
