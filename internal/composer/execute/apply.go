@@ -79,6 +79,7 @@ type task struct {
 	deferred  bool // a guard kept the request from being sent
 	waiting   bool // it is deferred as a destructive update that may still be verified
 	unplanned bool // it is waiting because the plan had not found it destructive
+	deleted   bool // it is deferred because its object was deleted after the pipeline observed it
 	keptName  bool // the pipeline has stopped setting an external name that stays
 	refusal   error
 }
@@ -119,7 +120,7 @@ func (e *executor) apply(ctx context.Context) error {
 		// A failed update leaves the existing resource as ready as the pipeline found it. As in
 		// Crossplane, the pipeline also decides for an invalid resource.
 		stored := t.stored
-		if stored == nil {
+		if stored == nil && !t.deleted {
 			stored = e.values.Observed.ObservedAt(res.Ref)
 		}
 		pipelineDecides := t.err == nil || t.invalid || stored != nil
@@ -223,8 +224,8 @@ func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
 		// another XR has taken since the deletion.
 		if t.observed != nil {
 			e.client.Applier.MarkDeleted(req)
-			e.outdated.Store(true)
 			t.deferred = true
+			t.deleted = true
 			return nil
 		}
 	}

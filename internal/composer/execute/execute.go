@@ -39,12 +39,9 @@ type executor struct {
 	xrDeleted atomic.Bool
 	// refused is set by a concurrent apply that would change a protected address. It ends all writes.
 	refused atomic.Bool
-	// outdated is set by a concurrent apply that finds its observed object deleted. The other writes go on.
-	outdated atomic.Bool
 }
 
-// Plan executes the plan of a pipeline. It returns adopt.ErrOwnerDeleted if it finds that the XR was deleted,
-// and apierror.ErrStaleCache if it finds that an observed resource was.
+// Plan executes the plan of a pipeline. It returns adopt.ErrOwnerDeleted if it finds that the XR was deleted.
 // Errors of individual resources are joined, in a stable order. The limiter may be nil.
 func Plan(ctx context.Context, c *cluster.Client, limiter *Limiter, v *model.Values) (model.Results, error) {
 	e := &executor{client: c, limiter: limiter, values: v}
@@ -55,9 +52,6 @@ func Plan(ctx context.Context, c *cluster.Client, limiter *Limiter, v *model.Val
 		if e.xrDeleted.Load() {
 			return e.results, adopt.ErrOwnerDeleted
 		}
-	}
-	if e.outdated.Load() {
-		return e.results, apierror.ErrStaleCache
 	}
 	e.results.Complete = true
 	var errs []error

@@ -129,7 +129,7 @@ func (e *executor) recordGuards(t *task) {
 	res := t.resource
 	before := t.request.Live
 	out := &e.results
-	if t.unplanned {
+	if t.unplanned || t.deleted {
 		out.Postponed = true
 	}
 	if t.deferred {

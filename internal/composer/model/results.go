@@ -36,7 +36,7 @@ type Results struct {
 
 	// Published is true if the XR's connection Secret was written.
 	Published bool
-	// Postponed is true if a deletion or a destructive update must be planned again after RetryDelay.
+	// Postponed is true if a deletion, a destructive update or a recreation must be planned again after RetryDelay.
 	Postponed bool
 	// InUse is true if a Usage denied a deletion of a teardown.
 	InUse bool

@@ -189,7 +189,7 @@ func IsOnlyWatchErrors(err error) bool {
 // removal of the in-use label, which would otherwise enqueue the XR.
 const inUseRetryDelay = time.Minute
 
-// Deadline returns when a deletion or a destructive update must be planned again, or the zero time.
+// Deadline returns when a deletion, a destructive update or a recreation must be planned again, or the zero time.
 func Deadline(v *model.Values, now time.Time) time.Time {
 	deadline := v.Plan.Wake
 	if v.Results.Postponed {
