@@ -69,11 +69,15 @@ func (k *kind) setWatching() {
 
 // setFalse sets the kind's condition to False.
 func (k *kind) setFalse(reason, message string) {
-	conditionType := commonv1.TypeEstablished
+	setCondition(k.XRD, commonv1.False(conditionTypeOf(k.Kind), reason, message))
+}
+
+// conditionTypeOf returns the type of the XRD's condition that describes the kind.
+func conditionTypeOf(k xcrd.Kind) string {
 	if k.IsClaim {
-		conditionType = commonv1.TypeOffered
+		return commonv1.TypeOffered
 	}
-	setCondition(k.XRD, commonv1.False(conditionType, reason, message))
+	return commonv1.TypeEstablished
 }
 
 // startController starts the kind's controller in the version, and records it in the XRD's status.

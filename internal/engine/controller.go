@@ -131,6 +131,10 @@ type objectState struct {
 	mayPark bool
 	// finished is true once a reconcile has ended without being aborted.
 	finished bool
+	// finishedGeneration is the XR's generation at the start of the last such reconcile.
+	finishedGeneration int64
+	// awaited is what the XR's last CatchUp required of its ancestors.
+	awaited awaitedGenerations
 	// yielded is true from a reconcile that yields until one ends without being aborted.
 	yielded bool
 	// expires is the Outcome.Expires of the last reconcile that was not aborted.

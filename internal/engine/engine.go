@@ -24,13 +24,17 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
 
-// Config configures an Engine. AwaitPolicies, Timing, Breaker, Clock, Metrics and Remedy are
-// optional.
+// Config configures an Engine. AwaitPolicies, Timing, Breaker, Clock, Metrics, Remedy and
+// WillReconcile are optional.
 type Config struct {
 	Clients   store.Clients
 	Discovery store.Discovery
 	// Remedy explains kinds that the API server does not serve.
 	Remedy watch.Remedy
+	// WillReconcile reports whether an XR or claim exists, and this process runs or is starting the
+	// controller of its kind. The engine asks only while it has no cache of the kind. For a
+	// cluster-scoped kind, the key's namespace must be ignored. It is called concurrently.
+	WillReconcile func(ctx context.Context, kind schema.GroupKind, key types.NamespacedName) (bool, error)
 	// Trackers holds each controller's tracker by controller name. Trackers survive controller
 	// restarts.
 	Trackers *dependency.Registry
@@ -58,6 +62,7 @@ const DefaultFailureTolerance = time.Minute
 // called concurrently.
 type Engine struct {
 	watches       *watch.Manager
+	willReconcile func(context.Context, schema.GroupKind, types.NamespacedName) (bool, error) // may be nil
 	trackers      *dependency.Registry
 	sweepInterval time.Duration
 	breaker       breaker.Settings
@@ -93,6 +98,7 @@ func New(c Config) *Engine {
 			Metrics:          metrics.watches,
 			Log:              c.Log,
 		}),
+		willReconcile: c.WillReconcile,
 		trackers:      c.Trackers,
 		sweepInterval: c.SweepInterval,
 		breaker:       c.Breaker,

@@ -109,7 +109,7 @@ func (r *Reconcile) Finish(o Outcome) {
 	if !o.Aborted && r.cause != nil {
 		c.metrics.latency.Observe(c.engine.clock.Now().Sub(r.due).Seconds())
 	}
-	c.storeOutcome(r.key, o)
+	r.storeOutcome(o)
 	if o.Forbidden {
 		permissionsChanged := c.forbidden.add(r.key)
 		if permissionsChanged {
@@ -118,10 +118,11 @@ func (r *Reconcile) Finish(o Outcome) {
 	}
 }
 
-func (c *Controller) storeOutcome(key types.NamespacedName, o Outcome) {
+func (r *Reconcile) storeOutcome(o Outcome) {
+	c := r.controller
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if state, ok := c.states[key]; ok {
+	if state, ok := c.states[r.key]; ok {
 		state.runningCause = nil
 		state.related = o.Related
 		state.skipsBursts = o.SkipBursts
@@ -131,6 +132,9 @@ func (c *Controller) storeOutcome(key types.NamespacedName, o Outcome) {
 		if !o.Aborted {
 			state.changeDue = time.Time{}
 			state.expires = o.Expires
+		}
+		if !o.Aborted && r.object != nil {
+			state.finishedGeneration = r.object.GetGeneration()
 		}
 	}
 }

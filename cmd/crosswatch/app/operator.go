@@ -134,6 +134,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 			Clients:          c.store,
 			Discovery:        c.discovery,
 			Remedy:           managedRemedy(mgr.GetClient()),
+			WillReconcile:    definition.Assignment{Shard: o.Shard, Client: mgr.GetClient(), Metadata: c.metadata}.WillReconcile,
 			Trackers:         dependency.NewRegistry(),
 			SweepInterval:    o.SweepInterval,
 			AwaitPolicies:    true,

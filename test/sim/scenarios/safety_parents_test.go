@@ -1,0 +1,333 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package scenarios
+
+import (
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
+	xrview "github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
+)
+
+// The kinds of a chain. A claim is that of a child.
+const (
+	grandparentKind = "XGrandparent"
+	parentKind      = "XParent"
+	claimKind       = "Child"
+	childKind       = "XChild"
+)
+
+const chainGrace = time.Second
+
+// A chain is a line of XRs and claims that pass one field down. The last is a child, which composes a
+// database only if it gets that field. A release renames the field in all Compositions.
+type chain struct {
+	*framework.Env
+
+	kinds    []string
+	levels   map[string]*chainLevel // by the kind of the XR
+	root, db *unstructured.Unstructured
+	uid      types.UID // of the database
+}
+
+type chainLevel struct {
+	xrd         *v1.CompositeResourceDefinition
+	composition *v1.Composition
+	// gate, unless it holds nil, blocks the calls of the function until it is closed.
+	gate  atomic.Pointer[chan struct{}]
+	fails atomic.Bool
+}
+
+func newChain(t *testing.T, kinds ...string) *chain {
+	t.Helper()
+	c := &chain{Env: framework.New(t).AsShipped(), kinds: kinds, levels: map[string]*chainLevel{}}
+	c.db = c.Object(scenario.ConfigMapKind, "db")
+	for i, kind := range kinds {
+		if kind != claimKind {
+			c.addLevel(i)
+		}
+	}
+	c.root = c.member(kinds[0])
+	c.root.Object["spec"] = map[string]any{"old": true}
+	c.Eventually("the root", framework.Succeeds(func() error { return c.Client.Create(t.Context(), c.root) }))
+	t.Cleanup(func() { c.Delete(c.root) })
+	c.uid = c.WaitUID(c.db)
+	c.WaitReady(c.root)
+	return c
+}
+
+func (c *chain) gvk(kind string) schema.GroupVersionKind {
+	return schema.GroupVersionKind{Group: c.Namespace + ".example.org", Version: "v1", Kind: kind}
+}
+
+func (c *chain) member(kind string) *unstructured.Unstructured {
+	o := c.Object(c.gvk(kind), "member")
+	if kind != claimKind {
+		o.SetNamespace("")
+	}
+	return o
+}
+
+func (c *chain) addLevel(i int) {
+	kind := c.kinds[i]
+	l := &chainLevel{}
+	c.levels[kind] = l
+	c.ServeFunction(strings.ToLower(kind), func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		if gate := l.gate.Load(); gate != nil {
+			<-*gate
+		}
+		var input struct{ Field string }
+		if err := respond.Input(req, &input); err != nil {
+			return nil, err
+		}
+		rsp := respond.To(req)
+		isSet, _, _ := unstructured.NestedBool(respond.Observed(req), "spec", input.Field)
+		switch {
+		case l.fails.Load():
+			respond.Fatal(rsp, "the template is broken")
+		case kind != childKind:
+			next := c.member(c.kinds[i+1])
+			next.Object["spec"] = map[string]any{input.Field: isSet || i == 0}
+			respond.Desire(rsp, "next", next.Object, fnv1.Ready_READY_TRUE)
+		case isSet:
+			respond.Desire(rsp, "db", c.Object(scenario.ConfigMapKind, "db").Object, fnv1.Ready_READY_TRUE)
+		}
+		return rsp, nil
+	})
+	l.composition = installation.Composition(c.gvk(kind), c.step(kind, "old"))
+	l.composition.Name += "-" + c.Namespace
+	l.composition.Annotations = map[string]string{v1.AnnotationDeletionGracePeriod: chainGrace.String()}
+	c.Create(l.composition)
+	l.xrd = installation.Definition(c.gvk(kind).Group, kind, v1.ScopeLegacyCluster, framework.OpenSchema)
+	if kind == childKind {
+		l.xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: claimKind, Plural: "childs"}
+	}
+	c.Create(l.xrd)
+	c.WaitCondition(l.xrd, "Established", "True", "WatchingCompositeResource")
+}
+
+func (c *chain) step(kind, field string) v1.PipelineStep {
+	return framework.Step(c.FunctionName(strings.ToLower(kind)), map[string]any{"field": field})
+}
+
+func (c *chain) release() {
+	for _, kind := range c.kinds {
+		if l := c.levels[kind]; l != nil {
+			framework.Update(c.Env, l.composition, func(edited *v1.Composition) { edited.Spec.Pipeline = []v1.PipelineStep{c.step(kind, "new")} })
+		}
+	}
+}
+
+func (c *chain) blockFunction(kind string) (resume func()) {
+	gate := make(chan struct{})
+	c.levels[kind].gate.Store(&gate)
+	resume = sync.OnceFunc(func() { close(gate) })
+	c.T.Cleanup(resume)
+	return resume
+}
+
+func (c *chain) inject(fault faults.Fault) (heal func()) {
+	injection := c.Cluster.Operator.Proxy.Inject(fault)
+	c.T.Cleanup(injection.Heal)
+	return injection.Heal
+}
+
+// blockController delays the read of the CRD, which precedes the start of the kind's controller.
+func (c *chain) blockController(kind string) (resume func()) {
+	name := c.levels[kind].xrd.Name
+	return c.inject(faults.Fault{Delay: time.Hour, On: func(r faults.Request) bool {
+		return r.Verb == "get" && r.Resource == "customresourcedefinitions" && r.Name == name
+	}})
+}
+
+func (c *chain) listsOf(kind string) faults.Predicate {
+	isListOrWatch := func(r faults.Request) bool { return r.Verb == "list" || faults.Watches(r) }
+	return faults.All(isListOrWatch, faults.Resource(c.gvk(kind).Group, strings.ToLower(kind)+"s"))
+}
+
+func (c *chain) blockCache(kind string) (resume func()) {
+	return c.inject(faults.Fault{Delay: time.Hour, On: c.listsOf(kind)})
+}
+
+// moveAway assigns the kind to a shard that does not run.
+func (c *chain) moveAway(kind string) (moveBack func()) {
+	xrd := c.levels[kind].xrd
+	c.MergePatch(xrd, `{"metadata":{"labels":{%q:"other"}}}`, shard.Label)
+	c.WaitCondition(xrd, shard.TypeAcquired, "False", shard.ReasonReleased)
+	return func() { c.MergePatch(xrd, `{"metadata":{"labels":{%q:null}}}`, shard.Label) }
+}
+
+func (c *chain) child() *unstructured.Unstructured {
+	list := &unstructured.UnstructuredList{}
+	list.SetGroupVersionKind(c.gvk(childKind))
+	c.Must(c.Client.List(c.T.Context(), list))
+	return &list.Items[0]
+}
+
+func (c *chain) expectChildToWait() {
+	c.T.Helper()
+	c.Eventually("the child to omit the database", func() (bool, string) {
+		child := c.child()
+		isListed := len(xrview.New(child, true).Records().Deletions) > 0
+		// Before it lists the deletion, the child reads the XRs above it.
+		awaitsCache := framework.FindCondition(child, "Synced")["reason"] == "WaitingForWatch"
+		return isListed || awaitsCache, "its status lists no deletion"
+	})
+	c.Consistently("the database stays", chainGrace+2*model.RetryDelay, c.Intact(c.db, c.uid))
+}
+
+func (c *chain) expectReleaseToFinish() {
+	c.T.Helper()
+	c.Eventually("the child to get the new field", c.HasField(c.child(), true, "spec", "new"))
+	c.Reconcile(c.child())
+	if intact, observed := c.Intact(c.db, c.uid)(); !intact {
+		c.T.Error(observed)
+	}
+}
+
+func TestNestedXRWaitsForItsParentAfterARestart(t *testing.T) {
+	direct, throughClaim := []string{parentKind, childKind}, []string{parentKind, claimKind, childKind}
+	for name, tc := range map[string]struct {
+		kinds   []string
+		block   func(c *chain, kind string) (resume func())
+		blocked string
+	}{
+		"SlowFunction":                 {direct, (*chain).blockFunction, parentKind},
+		"ControllerNotStarted":         {direct, (*chain).blockController, parentKind},
+		"CacheNotSynced":               {direct, (*chain).blockCache, parentKind},
+		"SlowFunctionAboveAClaim":      {throughClaim, (*chain).blockFunction, parentKind},
+		"CacheOfANestedClaimNotSynced": {throughClaim, (*chain).blockCache, claimKind},
+	} {
+		t.Run(name, func(t *testing.T) {
+			framework.ExclusiveScenario(t, func(t *testing.T) {
+				c := newChain(t, tc.kinds...)
+				var resume func()
+				c.Cluster.Operator.RestartAfter(func() {
+					c.release()
+					resume = tc.block(c, tc.blocked)
+				})
+				c.expectChildToWait()
+				if held := c.Condition(c.child(), "DeletionsHeld"); len(held) > 0 {
+					t.Errorf("an ordinary wait is reported: %v", held)
+				}
+				resume()
+				c.expectReleaseToFinish()
+			})
+		})
+	}
+}
+
+// The parent's first reconcile precedes the grandparent's, so only its second passes the new field on.
+func TestNestedXRWaitsForAChangeFromItsGrandparent(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		c := newChain(t, grandparentKind, parentKind, childKind)
+		var resumeGrandparent func()
+		c.Cluster.Operator.RestartAfter(func() {
+			c.release()
+			resumeGrandparent = c.blockFunction(grandparentKind)
+		})
+		c.Eventually("the parent to run", c.HasField(c.member(childKind), false, "spec", "new"))
+		c.expectChildToWait()
+
+		resumeParent := c.blockFunction(parentKind)
+		resumeGrandparent()
+		c.Eventually("the grandparent to run", c.HasField(c.member(parentKind), true, "spec", "new"))
+		c.expectChildToWait()
+		resumeParent()
+		c.expectReleaseToFinish()
+	})
+}
+
+func TestNestedXRWaitsForAParentThatMovesToItsShard(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		c := newChain(t, parentKind, childKind)
+		moveBack := c.moveAway(parentKind)
+		resume := c.blockController(parentKind)
+		moveBack()
+		c.release()
+		c.expectChildToWait()
+		resume()
+		c.expectReleaseToFinish()
+	})
+}
+
+func TestNestedXRReportsThatItsParentCannotBeWatched(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		c := newChain(t, parentKind, childKind)
+		var heal func()
+		c.Cluster.Operator.RestartAfter(func() {
+			c.release()
+			heal = c.inject(faults.Fault{Status: http.StatusInternalServerError, On: c.listsOf(parentKind)})
+		})
+		if message := c.WaitCondition(c.child(), "DeletionsHeld", "True", "InputsIncomplete"); !strings.Contains(message, parentKind) {
+			t.Errorf("the condition does not name the parent's kind: %s", message)
+		}
+		heal()
+		c.expectReleaseToFinish()
+	})
+}
+
+func TestNestedXRDoesNotWaitForAParentThatCannotUpdateIt(t *testing.T) {
+	// expectDeletion calls whileStopped during the restart.
+	expectDeletion := func(c *chain, whileStopped func()) {
+		c.Cluster.Operator.RestartAfter(func() {
+			c.release()
+			whileStopped()
+		})
+		c.Eventually("the deletion", c.Gone(c.db))
+	}
+	// An XR keeps its reference to a claim that is gone. The garbage collector would act on an owner reference.
+	removeClaim := func(c *chain) {
+		c.MergePatch(c.root, `{"metadata":{"finalizers":null}}`)
+		c.Delete(c.root)
+	}
+	for name, test := range map[string]func(*testing.T){
+		"Paused": func(t *testing.T) {
+			c := newChain(t, parentKind, childKind)
+			expectDeletion(c, func() { c.MergePatch(c.root, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused) })
+			c.MergePatch(c.root, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+		},
+		"Failing": func(t *testing.T) {
+			c := newChain(t, parentKind, childKind)
+			expectDeletion(c, func() { c.levels[parentKind].fails.Store(true) })
+		},
+		"OnAnotherShard": func(t *testing.T) {
+			c := newChain(t, parentKind, childKind)
+			moveBack := c.moveAway(parentKind)
+			defer moveBack()
+			expectDeletion(c, func() {})
+		},
+		"Gone": func(t *testing.T) {
+			c := newChain(t, claimKind, childKind)
+			expectDeletion(c, func() { removeClaim(c) })
+		},
+		"GoneAndCacheNotSynced": func(t *testing.T) {
+			c := newChain(t, claimKind, childKind)
+			expectDeletion(c, func() {
+				removeClaim(c)
+				c.blockCache(claimKind)
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) { framework.ExclusiveScenario(t, test) })
+	}
+}
