@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -47,6 +48,8 @@ type platform struct {
 	// item is the kind of the required object and of the composed resources.
 	item, parentKind, childKind schema.GroupVersionKind
 	function                    string
+	// stall, unless it holds nil, delays some calls of the function.
+	stall atomic.Pointer[stall]
 
 	xrd          *v1.CompositeResourceDefinition
 	composition  *v1.Composition
@@ -64,7 +67,7 @@ func (p *platform) install() {
 	p.item = scenario.PrivateKind(p.Env, "provider", "Item", extv1.NamespaceScoped)
 	p.parentKind = schema.GroupVersionKind{Group: p.Namespace + ".example.org", Version: "v1", Kind: "XStack"}
 	p.childKind = p.parentKind.GroupVersion().WithKind("XDatabase")
-	p.ServeFunction("script", scenario.RunScript)
+	p.ServeFunction("script", p.runScript)
 	p.function = p.FunctionName("script")
 	p.installVersion("v1")
 

@@ -116,6 +116,7 @@ var preludes = [defaultSeeds]operation{
 //   - A Bucket that orphans protects its logins. One that only observes does not.
 //   - Once the inputs are right and the holds are pruned, no undesired object remains.
 //   - A mistake that ends within the grace period deletes no object and no published key.
+//   - A restart loses no data during a release in which a nested XR starts to need a field from its parent.
 //   - Neither a move nor a typo in an XRD creates or deletes an object.
 //   - An object keeps its generated password when another resource name desires it.
 //
@@ -188,6 +189,8 @@ func (m *model) run(seed uint64) {
 		}
 		do()
 	}
+	// This step has no faults, because a parent that fails does not delay its child.
+	m.restartDuringNestedRelease(m.levels[1+seed%2])
 	for step := range stepsPerSeed {
 		if step%stepsPerFleetStep == 0 {
 			disturbed(m.fleet.step)
