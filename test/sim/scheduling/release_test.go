@@ -130,11 +130,11 @@ func changeDuringALargeOne(o *overload, sizes []int, large largeChange) {
 	// A change waits for the reconciles that have started, and then shares the calls with the large one.
 	limit := 80
 	if o.namespaces > 1 {
-		limit *= 3 // The readers' namespace gets three of the 30 workers.
+		limit *= 6 // The readers' namespace gets three of the 30 workers, and each reader makes two calls.
 	}
 	spec := object{"gadget": "database"}
 	if o.nested {
-		limit *= 3
+		limit *= 4 // A change goes down to the nested XR, and its result goes up again.
 		spec["writeConnectionSecretToRef"] = object{"name": "connection"}
 	}
 	settings, readers := o.addReaders(20)
@@ -165,10 +165,6 @@ func changeDuringALargeOne(o *overload, sizes []int, large largeChange) {
 		began := time.Now()
 		large(o, value)
 		waitSimulated(15 * time.Second) // The first XRs that it has changed are due again.
-		measure("a setting that 20 XRs require", limit, func() {
-			o.MergePatch(settings, `{"data":{"value":%q}}`, value)
-			o.awaitValue(value, readers...)
-		})
 		measure("a provider's status", limit, func() {
 			setReading(o.Env, o.Object(framework.GadgetKind, "database"), value)
 			o.await(o.HasField(database, value, "status", "reading"))
@@ -177,9 +173,13 @@ func changeDuringALargeOne(o *overload, sizes []int, large largeChange) {
 			o.MergePatch(team, `{"spec":{"grantUntil":""}}`)
 			o.await(o.Gone(grant))
 		})
-		if o.calledBefore(began) == 0 && framework.IsSimulated() {
-			o.T.Error("the large change has ended before the small ones")
+		if left := o.calledBefore(began); left < size/3 && framework.IsSimulated() {
+			o.T.Errorf("the large change has only %d XRs left", left)
 		}
+		measure("a setting that 20 XRs require", limit, func() {
+			o.MergePatch(settings, `{"data":{"value":%q}}`, value)
+			o.awaitValue(value, readers...)
+		})
 	}
 }
 
