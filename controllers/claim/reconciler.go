@@ -242,6 +242,7 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 		return reconcile.Result{RequeueAfter: max(patch.RetryDelay, s.handle.Circuit().Wait)}, nil
 	case apierror.IsWatchStarting(err):
 		outcome.Result = "waiting"
+		outcome.Aborted = true
 		// The watch enqueues the claim when it syncs or fails, and the claim keeps its priority until then.
 		return reconcile.Result{RequeueAfter: s.config.SyncInterval}, nil
 	}

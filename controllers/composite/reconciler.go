@@ -240,7 +240,7 @@ func engineOutcome(request *composer.Request, o report.Outcome, turns *turnTaker
 		Result:    o.Result,
 		Writes:    writesOf(request),
 		Related:   v.Related(),
-		Aborted:   o.IsAborted(),
+		Aborted:   o.IsAborted() || apierror.IsWatchStarting(o.Err), // The XR runs again when the watch has synced.
 		Forbidden: isForbidden(o.Err),
 		Selects:   len(turns.Selectors()) > 0,
 	}

@@ -101,6 +101,10 @@ func (c *chain) addLevel(i int) {
 		}
 		rsp := respond.To(req)
 		isSet, _, _ := unstructured.NestedBool(respond.Observed(req), "spec", input.Field)
+		if kind == parentKind {
+			gadget := framework.GadgetKind
+			respond.Require(rsp, "gadget", respond.Selector{APIVersion: gadget.GroupVersion().String(), Kind: gadget.Kind, Namespace: c.Namespace, Name: "settings"})
+		}
 		switch {
 		case l.fails.Load():
 			respond.Fatal(rsp, "the template is broken")
@@ -168,6 +172,11 @@ func (c *chain) blockCache(kind string) (resume func()) {
 	return c.inject(faults.Fault{Delay: time.Hour, On: c.listsOf(kind)})
 }
 
+// blockRequirement delays the cache of the kind that the parent requires.
+func (c *chain) blockRequirement(string) (resume func()) {
+	return c.inject(faults.Fault{Delay: time.Hour, On: faults.Resource(framework.Group, "gadgets")})
+}
+
 // moveAway assigns the kind to a shard that does not run.
 func (c *chain) moveAway(kind string) (moveBack func()) {
 	xrd := c.levels[kind].xrd
@@ -212,6 +221,7 @@ func TestNestedXRWaitsForItsParentAfterARestart(t *testing.T) {
 		blocked string
 	}{
 		"SlowFunction":                 {direct, (*chain).blockFunction, parentKind},
+		"RequiredKindNotListed":        {direct, (*chain).blockRequirement, parentKind},
 		"ControllerNotStarted":         {direct, (*chain).blockController, parentKind},
 		"CacheNotSynced":               {direct, (*chain).blockCache, parentKind},
 		"SlowFunctionAboveAClaim":      {throughClaim, (*chain).blockFunction, parentKind},
