@@ -6,6 +6,8 @@ package engine
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -236,7 +238,7 @@ func (c *Controller) Kind() schema.GroupVersionKind { return c.kind }
 // Tracker returns the controller's dependency tracker.
 func (c *Controller) Tracker() *dependency.Tracker { return c.tracker }
 
-// enqueueAll enqueues every XR as bulk work. This includes XRs that have state but no longer
+// enqueueAll enqueues every XR as one fan-out. This includes XRs that have state but no longer
 // exist: they may have been deleted while the watch was down, and only a reconcile cleans them up.
 func (c *Controller) enqueueAll(informer *store.Informer) {
 	c.syncedInformer.Store(informer)
@@ -245,10 +247,7 @@ func (c *Controller) enqueueAll(informer *store.Informer) {
 	for _, obj := range informer.Entries("", nil) {
 		present[obj.Key()] = obj.GetUID()
 	}
-	c.recheck(c.untrackDeleted(present)...)
-	for name := range present {
-		c.recheck(name)
-	}
+	c.recheck(slices.AppendSeq(c.untrackDeleted(present), maps.Keys(present))...)
 }
 
 // untrackDeleted marks the XRs that are not in present as untracked and returns their names.

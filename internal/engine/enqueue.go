@@ -39,7 +39,7 @@ func (c *Controller) Enqueue(xrs ...types.NamespacedName) {
 // recheck is like Enqueue, for XRs whose inputs are not known to have changed.
 func (c *Controller) recheck(xrs ...types.NamespacedName) {
 	for _, xr := range xrs {
-		c.queue.Notify(xr, queue.Event{Change: queue.Recheck})
+		c.queue.Notify(xr, queue.Event{Change: queue.Recheck, FanOut: len(xrs)})
 	}
 }
 

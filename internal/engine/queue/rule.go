@@ -21,7 +21,7 @@ const (
 	followLimit = 15 * time.Minute
 	// maxRoutineWait limits how long a routine event waits for the allocations of other XRs.
 	maxRoutineWait = 30 * time.Second
-	// noEvent is the fan-out of the work that no change causes: retries, deadlines and the initial list.
+	// noEvent is the fan-out of the work that no event causes: retries and deadlines.
 	// Urgent and periodic work has no other fan-out.
 	noEvent = 0
 )

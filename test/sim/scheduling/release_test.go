@@ -4,6 +4,7 @@
 package scheduling
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 	"testing"
@@ -27,6 +28,17 @@ func (o *overload) release(name string) {
 	framework.Update(o.Env, o.composition, func(c *v1.Composition) {
 		c.Spec.Pipeline[0] = framework.Step(o.FunctionName("platform"), object{"release": name})
 	})
+}
+
+// releaseWithSchema first adds a field to the XRD, so that the operator lists all XRs again.
+func (o *overload) releaseWithSchema(name string) {
+	if framework.IsSimulated() { // The tests on a real server share the XRD.
+		framework.Update(o.Env, framework.XRD(framework.AppKind.Kind, v1.ScopeNamespaced, framework.OpenSchema), func(d *v1.CompositeResourceDefinition) {
+			schema := &d.Spec.Versions[0].Schema.OpenAPIV3Schema
+			schema.Raw = bytes.Replace(schema.Raw, []byte(`"value":`), fmt.Appendf(nil, `%q:{"type":"string"},"value":`, name), 1)
+		})
+	}
+	o.release(name)
 }
 
 // upgradeFunction activates a newer revision that has the same server. On a real server, the package
@@ -110,6 +122,7 @@ func TestSmallChangeDoesNotWaitForALargeOne(t *testing.T) {
 		"OneNamespace":    {shape{gadgets: true}, (*overload).release},
 		"FiftyNamespaces": {shape{gadgets: true, namespaces: 50}, (*overload).release},
 		"NestedClaims":    {shape{gadgets: true, nested: true}, (*overload).release},
+		"XRDUpgrade":      {shape{gadgets: true}, (*overload).releaseWithSchema},
 		"FunctionUpgrade": {shape{}, (*overload).upgradeFunction},
 		"ProviderUpgrade": {shape{gadgets: true}, (*overload).addGadgetField},
 	}
