@@ -126,3 +126,26 @@ func TestPostponedRenewalIsNeitherRetriedNorReported(t *testing.T) {
 		t.Errorf("the XR is not synced: %v", got)
 	}
 }
+
+func TestEachOutagePostponesARenewalForFiveMinutes(t *testing.T) {
+	f := newFixture(t)
+	f.mustReconcile(t)
+	call := &function.CallError{Function: "f", Postponed: true, Unreachable: true}
+	f.runErr = call
+	expectPostponedAfter := func(wait time.Duration) {
+		t.Helper()
+		f.clock.SetTime(f.clock.Now().Add(wait))
+		if result := f.mustReconcile(t); !result.IsZero() || f.postponed < time.Minute || f.postponed >= 2*time.Minute {
+			t.Errorf("got the result %+v, and a postponement of %s", result, f.postponed)
+		}
+	}
+	expectPostponedAfter(0)
+	call.LastResponse = f.clock.Now().Add(time.Minute) // The function has served other XRs, and is down again.
+	expectPostponedAfter(6 * time.Minute)
+	expectPostponedAfter(4 * time.Minute)
+
+	f.clock.SetTime(f.clock.Now().Add(time.Minute))
+	if _, err := f.reconcile(t); err == nil || f.condition(t, "Synced").Status != "False" {
+		t.Errorf("got the error %v and the condition %v, want a reported failure", err, f.condition(t, "Synced"))
+	}
+}

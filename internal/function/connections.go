@@ -139,7 +139,7 @@ func (c *Connections) Call(ctx context.Context, function string, req *pipeline.R
 func (c *Connections) callOn(ctx context.Context, conn *connection, function string, req *pipeline.Request, probe bool) (*pipeline.Response, error) {
 	start := time.Now()
 	if callErr := conn.prepare(ctx, req, probe); callErr != nil {
-		err := c.errorFor(ctx, function, conn.target, callErr)
+		err := c.errorFor(ctx, function, conn, callErr)
 		finish := c.config.Metrics.startCall(function, conn, start)
 		finish(nil, err)
 		return nil, err
@@ -152,7 +152,7 @@ func (c *Connections) callOn(ctx context.Context, conn *connection, function str
 	waited := time.Since(arrived)
 	addWait(ctx, waited)
 	if rejected != nil {
-		return nil, c.errorFor(ctx, function, conn.target, rejected)
+		return nil, c.errorFor(ctx, function, conn, rejected)
 	}
 	start = start.Add(waited)
 
@@ -161,26 +161,28 @@ func (c *Connections) callOn(ctx context.Context, conn *connection, function str
 	if callErr != nil && callErr.timedOut {
 		c.markSuspect(conn)
 	}
-	err := c.errorFor(ctx, function, conn.target, callErr)
+	err := c.errorFor(ctx, function, conn, callErr)
 	finish(resp, err)
 	return resp, err
 }
 
 // errorFor returns the error that Call reports for callErr, which may be nil.
-func (c *Connections) errorFor(ctx context.Context, function string, at target, callErr *callError) error {
-	switch {
-	case callErr == nil:
+func (c *Connections) errorFor(ctx context.Context, function string, conn *connection, callErr *callError) error {
+	at := conn.target
+	if callErr == nil {
 		return nil
-	case ctx.Err() != nil:
-		return fmt.Errorf("function %q at %s: %w", function, at.endpoint, ctx.Err())
-	default:
-		cause := c.explainFailure(ctx, function, at, callErr)
-		isPeriodic := originFrom(ctx).priority() == priority.Periodic
-		return &CallError{
-			Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled,
-			Postponed: callErr.postponed || callErr.unreachable && isPeriodic, Unreachable: callErr.unreachable,
-		}
 	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("function %q at %s: %w", function, at.endpoint, ctx.Err())
+	}
+	cause := c.explainFailure(ctx, function, at, callErr)
+	err := &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled, Postponed: callErr.postponed}
+	if callErr.unreachable {
+		err.Unreachable = true
+		err.Postponed = originFrom(ctx).priority() == priority.Periodic
+		err.LastResponse = conn.limiter.lastResponded()
+	}
+	return err
 }
 
 // Forget closes the function's connection after its last call completes.

@@ -114,8 +114,8 @@ func (o Outcome) NeedsRetry() bool { return o.Err != nil || o.Ending == Outdated
 // StatusGracePeriod limits how long transient errors are retried without a status update.
 const StatusGracePeriod = time.Minute
 
-// OutageGracePeriod replaces it for periodic work whose function is unreachable, as during a node drain.
-const OutageGracePeriod = 5 * time.Minute
+// outageGracePeriod limits how long periodic work waits for an unreachable function, as during a node drain.
+const outageGracePeriod = 5 * time.Minute
 
 // Abort returns an outcome if the reconcile must end without a status update: it has yielded, it is outdated, or its
 // failure is transient and recent. An XR that waits for a busy function gets the BusyTimeout, and its periodic
@@ -128,16 +128,14 @@ func (r *Reporter) Abort(x *cluster.XR, in Input, m *Memory) (_ Outcome, aborted
 	if !in.Results.Complete && isOutdated(in.Failure) {
 		return Outcome{Ending: Outdated, Result: ResultOutdated}, true
 	}
-	isPostponed := function.IsPostponed(in.Failure)
-	if isPostponed && !function.IsUnreachable(in.Failure) {
+	call, isCall := errors.AsType[*function.CallError](in.Failure)
+	if isCall && m.postpones(call, in) {
 		return Outcome{Ending: Deferred, Result: ResultWaiting, Err: in.Failure}, true
 	}
-	call, isCall := errors.AsType[*function.CallError](in.Failure)
+	m.unreachableSince = time.Time{}
 	waitsAfterRestart := m.results == nil && isOnlyWaiting(x.Before, in.Failure)
 	limit := StatusGracePeriod
 	switch {
-	case isPostponed && !in.Unproven:
-		limit = OutageGracePeriod
 	case isCall && call.Throttled: // The function may be healthy, and is at its concurrency limit.
 		limit = max(limit, r.BusyTimeout)
 	case !IsWaitingForRevision(in.Failure) && !waitsAfterRestart:
@@ -146,6 +144,19 @@ func (r *Reporter) Abort(x *cluster.XR, in Input, m *Memory) (_ Outcome, aborted
 	}
 	m.deferredSince = cmp.Or(m.deferredSince, in.Now)
 	return Outcome{Ending: Deferred, Result: ResultWaiting, Err: in.Failure}, in.Now.Sub(m.deferredSince) < limit
+}
+
+// postpones reports whether the reconcile is repeated without reporting that the call was not sent.
+func (m *Memory) postpones(call *function.CallError, in Input) bool {
+	if !call.Postponed || !call.Unreachable {
+		return call.Postponed
+	}
+	// In a backlog, an XR may have had no call between two outages.
+	isNewOutage := m.unreachableSince.IsZero() || m.unreachableSince.Before(call.LastResponse)
+	if isNewOutage {
+		m.unreachableSince = in.Now
+	}
+	return !in.Unproven && in.Now.Sub(m.unreachableSince) < outageGracePeriod
 }
 
 func isOutdated(err error) bool {

@@ -72,6 +72,8 @@ type Memory struct {
 	failureReported bool
 	// deferredSince is when status updates were first deferred, or zero if they are not deferred.
 	deferredSince time.Time
+	// unreachableSince is when a renewal was first postponed in a function's outage, or zero.
+	unreachableSince time.Time
 }
 
 // A writer writes one status.
