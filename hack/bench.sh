@@ -61,7 +61,7 @@ propagation) operator propagation ;;
 scale)
 	read -ra flags <<<"${SCALE_FLAGS:-}"
 	operator scale ${WORKLOADS:+"--workloads=$WORKLOADS"} ${XRS:+"--xrs=$XRS"} ${WIDTH:+"--width=$WIDTH"} \
-		${LIMIT:+"--limit=$LIMIT"} ${SHARDS:+"--shards=$SHARDS"} ${FIELDS:+"--fields=$FIELDS"} ${TTL:+"--ttl=$TTL"} ${REST:+"--rest=$REST"} \
+		${LIMIT:+"--limit=$LIMIT"} ${SHARDS:+"--shards=$SHARDS"} ${XRDS:+"--xrds=$XRDS"} ${FIELDS:+"--fields=$FIELDS"} ${TTL:+"--ttl=$TTL"} ${REST:+"--rest=$REST"} \
 		${BEFORE:+"--before=$BEFORE"} ${OUT:+"--out=$OUT"} ${PROFILES:+"--profiles=$PROFILES"} ${flags[@]+"${flags[@]}"}
 	;;
 stores) measure 'TestMeasureSecretMemory|TestMeasureConfigMapMemory' ;;

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -51,7 +52,9 @@ func (s fleetSample) peak() float64 { return max(s.composed.peak, s.restarted.pe
 type fleetShard struct {
 	scaleRun
 
+	labels  map[string]string  // of the XRDs
 	suffix  string             // of figures and files; empty if there is only one shard
+	kinds   []*subject         // one for each XRD, starting with subject
 	op      *monitoredOperator // the latest process
 	samples []fleetSample
 }
@@ -65,6 +68,9 @@ func (r *scaleRun) measureFleet(ctx context.Context) error {
 		return err
 	}
 	for _, s := range shards {
+		if err := s.defineKinds(ctx); err != nil {
+			return err
+		}
 		if err := s.createConfigMap(ctx, setting, setting, nil); err != nil {
 			return err
 		}
@@ -94,17 +100,33 @@ func (r *scaleRun) newShards(ctx context.Context) ([]*fleetShard, error) {
 		name := "shard" + id
 		env.dir = filepath.Join(r.dir, name)
 		xrs.name, xrs.kind, xrs.resource.Resource = name, "Shard"+id, name+"s"
-		err := errors.Join(os.Mkdir(env.dir, 0o700), r.define(ctx, xrs.kind, map[string]string{shard.Label: name}),
+		labels := map[string]string{shard.Label: name}
+		err := errors.Join(os.Mkdir(env.dir, 0o700), r.define(ctx, xrs.kind, labels),
 			r.Admin.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}))
 		if err != nil {
 			return nil, fmt.Errorf("cannot set up shard %q: %w", name, err)
 		}
-		s := &fleetShard{scaleRun: *r, suffix: "_" + name}
+		s := &fleetShard{scaleRun: *r, labels: labels, suffix: "_" + name}
 		s.environment, s.subject, s.flags = &env, &xrs, []string{"--shard=" + name}
 		shards[0].suffix = "_shard0"
 		shards = append(shards, s)
 	}
 	return shards, nil
+}
+
+// defineKinds creates the shard's XRDs and Compositions, except for the first, which exist.
+func (s *fleetShard) defineKinds(ctx context.Context) error {
+	s.kinds = []*subject{s.subject}
+	for i := 1; i < s.fleetXRDs; i++ {
+		xrs := *s.subject
+		xrs.kind += "Part" + strconv.Itoa(i)
+		xrs.resource.Resource = strings.ToLower(xrs.kind) + "s"
+		if err := s.define(ctx, xrs.kind, s.labels); err != nil {
+			return fmt.Errorf("cannot define kind %s: %w", xrs.kind, err)
+		}
+		s.kinds = append(s.kinds, &xrs)
+	}
+	return nil
 }
 
 // withShards runs the shards for the duration of action. If they have XRs, it measures each restart
@@ -133,12 +155,15 @@ func (r *scaleRun) fleetName(name string) string {
 // fleetName qualifies the name with the shard and the size of its part.
 func (s *fleetShard) fleetName(name string) string { return s.scaleRun.fleetName(name) + s.suffix }
 
-func (r *scaleRun) fleetSpec(index int) map[string]any {
-	spec := map[string]any{"composes": int64(r.fleetWidth), "fields": int64(r.fleetFields)}
+// describeXR returns the kind and spec of an XR. The XRs that require the setting have one kind,
+// because a change is urgent if it concerns only a few XRs of each kind.
+func (s *fleetShard) describeXR(index int) (*subject, map[string]any) {
+	spec := map[string]any{"composes": int64(s.fleetWidth), "fields": int64(s.fleetFields)}
 	if index < settingXRs {
 		spec["requires"] = []any{setting}
+		return s.subject, spec
 	}
-	return spec
+	return s.kinds[index%len(s.kinds)], spec
 }
 
 // createBatches adds at least one batch to each shard, and stops at count XRs in total or at the deadline.
@@ -147,7 +172,7 @@ func (r *scaleRun) createBatches(ctx context.Context, shards []*fleetShard, coun
 	for {
 		previous := shards[0].created
 		for _, s := range shards {
-			if err := s.createUpTo(ctx, min(part, previous+batchSize), r.fleetSpec); err != nil {
+			if err := s.createUpTo(ctx, min(part, previous+batchSize), s.describeXR); err != nil {
 				return err
 			}
 		}
@@ -170,6 +195,13 @@ func (r *scaleRun) createBatches(ctx context.Context, shards []*fleetShard, coun
 }
 
 func (r *scaleRun) measureGrowth(ctx context.Context, shards []*fleetShard, count int, deadline time.Time) error {
+	for _, s := range shards {
+		for _, kind := range s.kinds {
+			if err := s.waitServed(ctx, kind); err != nil {
+				return err
+			}
+		}
+	}
 	began, before := time.Now(), r.created
 	if err := r.createBatches(ctx, shards, count, deadline); err != nil {
 		return err

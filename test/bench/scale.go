@@ -46,6 +46,7 @@ type scaleOptions struct {
 	fleetWidth       int
 	fleetFields      int
 	fleetShards      int
+	fleetXRDs        int // of each shard
 	fleetLimit       time.Duration
 	fleetRest        time.Duration
 	ttl              time.Duration
@@ -65,7 +66,8 @@ func parseScaleOptions(args []string) (*scaleOptions, error) {
 	sizes := flags.String("xrs", "2000,6000,20000", "Comma-separated, ascending XR counts at which the fleet is measured.")
 	flags.IntVar(&o.fleetWidth, "width", 10, "Composed resources per XR of the fleet.")
 	flags.IntVar(&o.fleetFields, "fields", 1, "Data fields per composed resource of the fleet.")
-	flags.IntVar(&o.fleetShards, "shards", 1, "Number of shards. Each has one XRD with an equal part of the fleet.")
+	flags.IntVar(&o.fleetShards, "shards", 1, "Number of shards. Each has an equal part of the fleet.")
+	flags.IntVar(&o.fleetXRDs, "xrds", 1, "Number of XRDs among which each shard's XRs are divided.")
 	flags.DurationVar(&o.fleetLimit, "limit", 12*time.Hour, "Time after which the fleet stops growing, and is measured at the size reached.")
 	flags.DurationVar(&o.fleetRest, "rest", 2*sdkTTL, "Time for which the fleet is measured at rest.")
 	flags.DurationVar(&o.ttl, "ttl", sdkTTL, "TTL of function responses. Any other value than the default sets the operator's --default-response-ttl.")
@@ -78,7 +80,7 @@ func parseScaleOptions(args []string) (*scaleOptions, error) {
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
-	if min(o.fleetWidth, o.fleetFields, o.fleetShards, o.selectionXRs, o.selectionObjects, o.wideResources, o.rounds) < 1 {
+	if min(o.fleetWidth, o.fleetFields, o.fleetShards, o.fleetXRDs, o.selectionXRs, o.selectionObjects, o.wideResources, o.rounds) < 1 {
 		return nil, errors.New("all counts must be at least 1")
 	}
 	if min(o.fleetRest, o.ttl) <= 0 {
@@ -167,7 +169,10 @@ func (r *scaleRun) figure(b build, name string, value float64, unit string) {
 // growTo creates XRs until count exist, and waits until the operator has reconciled all of them.
 func (r *scaleRun) growTo(ctx context.Context, op *monitoredOperator, count, width int, requirement string) error {
 	spec := map[string]any{"composes": int64(width), "requires": []any{requirement}}
-	if err := r.createUpTo(ctx, count, func(int) map[string]any { return spec }); err != nil {
+	if err := r.waitServed(ctx, r.subject); err != nil {
+		return err
+	}
+	if err := r.createUpTo(ctx, count, func(int) (*subject, map[string]any) { return r.subject, spec }); err != nil {
 		return err
 	}
 	if err := op.waitTracked(ctx, count, width); err != nil {
@@ -176,14 +181,12 @@ func (r *scaleRun) growTo(ctx context.Context, op *monitoredOperator, count, wid
 	return op.waitIdle(ctx)
 }
 
-// createUpTo creates XRs until count exist. specOf receives the index of each XR.
-func (r *scaleRun) createUpTo(ctx context.Context, count int, specOf func(int) map[string]any) error {
-	if err := r.waitServed(ctx, r.subject); err != nil {
-		return err
-	}
+// createUpTo creates XRs until count exist. describe returns the kind and spec for an XR's index.
+func (r *scaleRun) createUpTo(ctx context.Context, count int, describe func(int) (*subject, map[string]any)) error {
 	first := r.created
 	r.created = count
 	return r.each(count-first, func(_ string, i int) error {
-		return r.create(ctx, r.subject, "xr-"+strconv.Itoa(first+i), specOf(first+i))
+		kind, spec := describe(first + i)
+		return r.create(ctx, kind, "xr-"+strconv.Itoa(first+i), spec)
 	})
 }
