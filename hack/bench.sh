@@ -14,7 +14,7 @@ list() {
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)
 		queue        The queue's time for each XR of a fan-out to 100,000 (10 seconds)
 		propagation  The time until one XR reflects a change, against a baseline controller (1 minute)
-		scale        Large selections, wide XRs, and a fleet's memory, CPU at rest and delay of a change (40 minutes)
+		scale        Large selections, wide XRs, and a fleet's memory, CPU at rest and delay of a change, also during a release (45 minutes)
 		stores       Memory per store mode with 2,000 Secrets and 100,000 ConfigMaps (3 minutes)
 		fairness     Propagation while another namespace floods the operator (1 minute)
 	END

@@ -57,6 +57,8 @@ type fleetShard struct {
 	kinds   []*subject         // one for each XRD, starting with subject
 	op      *monitoredOperator // the latest process
 	samples []fleetSample
+	// releases counts the edits of each Composition.
+	releases int
 }
 
 // measureFleet grows one fleet with the current build, and restarts the operator at each size. The
@@ -252,6 +254,9 @@ func (s *fleetShard) measureSize(ctx context.Context, sample *fleetSample) (err 
 		return err
 	}
 	if sample.restarted, err = s.reportMemory(ctx, "restarted"); err != nil {
+		return err
+	}
+	if err := s.measureRelease(ctx, sample); err != nil {
 		return err
 	}
 	if s.op.build != s.builds[0] {

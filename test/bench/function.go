@@ -21,6 +21,9 @@ const (
 	size = "size"
 	// broadcast names the ConfigMap that is copied to the status and to every composed resource.
 	broadcast = "broadcast"
+	// release names the field of the step's input that is copied to the status and to the first
+	// composed resource.
+	release = "release"
 	// composed is the default number of ConfigMaps per XR.
 	composed = 5
 )
@@ -47,6 +50,9 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 			shown[name] = value
 		}
 	}
+	if value, ok := req.GetInput().AsMap()[release]; ok {
+		shown[release] = value
+	}
 	respond.Status(rsp, map[string]any{"shown": shown})
 	respond.Ready(rsp, fnv1.Ready_READY_TRUE)
 	count := composed
@@ -61,6 +67,9 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 		}
 		if i == 0 {
 			data["size"] = measure
+		}
+		if value, ok := shown[release]; ok && i == 0 {
+			data[release] = value
 		}
 		if value, ok := shown[broadcast]; ok {
 			data[broadcast] = value

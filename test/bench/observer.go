@@ -32,11 +32,21 @@ type statusObserver struct {
 	watchErr error                                 // guarded by mu
 }
 
-// observe watches the subject's objects until ctx is canceled.
-func (env *environment) observe(ctx context.Context, s *subject) (*statusObserver, error) {
+// observe watches the subjects' objects until ctx is canceled. Their names must be unique.
+func (env *environment) observe(ctx context.Context, subjects ...*subject) (*statusObserver, error) {
+	o := &statusObserver{}
+	for _, s := range subjects {
+		if err := env.startWatch(ctx, s, o); err != nil {
+			return nil, err
+		}
+	}
+	return o, nil
+}
+
+func (env *environment) startWatch(ctx context.Context, s *subject, observer *statusObserver) error {
 	list, err := env.objects(s).List(ctx, metav1.ListOptions{Limit: 1})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	// A busy API server closes the watches of slow consumers.
 	events, err := watchtools.NewRetryWatcherWithContext(ctx, list.GetResourceVersion(), &cache.ListWatch{
@@ -45,17 +55,16 @@ func (env *environment) observe(ctx context.Context, s *subject) (*statusObserve
 		},
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
-	e := &statusObserver{}
 	go func() {
 		defer events.Stop()
 		for event := range events.ResultChan() {
-			e.handleEvent(event)
+			observer.handleEvent(event)
 		}
-		e.end(ctx)
+		observer.end(ctx)
 	}()
-	return e, nil
+	return nil
 }
 
 func (o *statusObserver) handleEvent(event watch.Event) {
@@ -138,6 +147,13 @@ func (o *statusObserver) timeUntil(ctx context.Context, count int, action func()
 		return 0, err
 	}
 	return took[count-1], nil
+}
+
+// count returns the number of objects that have been as expected.
+func (o *statusObserver) count() int {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return len(o.seen)
 }
 
 // latencies waits until count objects report the value, and returns their sorted latencies.
