@@ -259,6 +259,11 @@ func (s *fleetShard) measureSize(ctx context.Context, sample *fleetSample) (err 
 	if err := s.measureRelease(ctx, sample); err != nil {
 		return err
 	}
+	if s.fleetOutage > 0 {
+		if err := s.measureOutage(ctx); err != nil {
+			return err
+		}
+	}
 	if s.op.build != s.builds[0] {
 		return nil
 	}
@@ -330,6 +335,22 @@ func (s *fleetShard) measureChangeDelay(ctx context.Context, sample *fleetSample
 	sample.changeDelay = quantile(delays, 50)
 	s.figure(s.op.build, s.fleetName("change_delay"), milliseconds(sample.changeDelay), "ms")
 	s.figure(s.op.build, s.fleetName("change_delay_max"), milliseconds(slices.Max(delays)), "ms")
+	return nil
+}
+
+// measureOutage reports the operator's CPU usage while the function is stopped and no object changes.
+func (s *fleetShard) measureOutage(ctx context.Context) error {
+	op := s.op
+	s.function.Stop()
+	before, beforeErr := op.cpu()
+	began := time.Now()
+	outageErr := op.profileCPU(ctx, s.fleetName("outage"), func() error { return sleep(ctx, s.fleetOutage) })
+	after, afterErr := op.cpu()
+	elapsed := time.Since(began).Seconds()
+	if err := errors.Join(beforeErr, outageErr, afterErr, s.function.Restart()); err != nil {
+		return err
+	}
+	s.figure(op.build, s.fleetName("outage_cpu"), milliseconds(after-before)/elapsed, "millicores")
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -81,6 +82,18 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 		}, fnv1.Ready_READY_TRUE)
 	}
 	return rsp, nil
+}
+
+// slowFunction returns a runFunction that serves two calls at once, each in at least callTime. A
+// small fleet can saturate it, without competing with it for the CPU.
+func slowFunction(callTime time.Duration) functions.Handler {
+	slots := make(chan struct{}, 2)
+	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		slots <- struct{}{}
+		defer func() { <-slots }()
+		time.Sleep(callTime)
+		return runFunction(req)
+	}
 }
 
 func composedName(xr string, i int) string { return fmt.Sprintf("%s-%d", xr, i) }

@@ -49,6 +49,8 @@ type scaleOptions struct {
 	fleetXRDs        int // of each shard
 	fleetLimit       time.Duration
 	fleetRest        time.Duration
+	fleetOutage      time.Duration
+	callTime         time.Duration
 	ttl              time.Duration
 	selectionXRs     int
 	selectionObjects int
@@ -70,6 +72,8 @@ func parseScaleOptions(args []string) (*scaleOptions, error) {
 	flags.IntVar(&o.fleetXRDs, "xrds", 1, "Number of XRDs among which each shard's XRs are divided.")
 	flags.DurationVar(&o.fleetLimit, "limit", 12*time.Hour, "Time after which the fleet stops growing, and is measured at the size reached.")
 	flags.DurationVar(&o.fleetRest, "rest", 2*sdkTTL, "Time for which the fleet is measured at rest.")
+	flags.DurationVar(&o.fleetOutage, "outage", 0, "Time for which the fleet is measured while the function is stopped. If 0, it is not stopped.")
+	flags.DurationVar(&o.callTime, "call-time", 0, "If positive, the function serves two calls at once, and each waits this long.")
 	flags.DurationVar(&o.ttl, "ttl", sdkTTL, "TTL of function responses. Any other value than the default sets the operator's --default-response-ttl.")
 	flags.IntVar(&o.selectionXRs, "selection-xrs", 200, "Number of XRs that share the selection.")
 	flags.IntVar(&o.selectionObjects, "selection-objects", 1000, "Number of objects in the selection.")
@@ -145,6 +149,9 @@ func runWorkload(ctx context.Context, o *scaleOptions, name string) (err error) 
 		return err
 	}
 	defer func() { err = errors.Join(err, env.close()) }()
+	if o.callTime > 0 {
+		env.function.Handle(slowFunction(o.callTime))
+	}
 	r := &scaleRun{environment: env, scaleOptions: o, subject: env.operator(o.builds[0].path), figures: map[string]float64{}}
 	if r.config, err = env.OperatorConfig(ctx); err != nil {
 		return err
