@@ -80,7 +80,7 @@ func hosts(namespace string, name shard.Name) []string {
 }
 
 // validationWebhooks returns one webhook per kind, which matches creates, and updates of the spec
-// or of a validated annotation.
+// or of a validated label or annotation.
 func validationWebhooks(r endpoint, kinds []schema.GroupVersionResource) []admissionv1.ValidatingWebhook {
 	all := make([]admissionv1.ValidatingWebhook, 0, len(kinds))
 	for _, kind := range kinds {
@@ -100,12 +100,13 @@ func validationWebhooks(r endpoint, kinds []schema.GroupVersionResource) []admis
 	return all
 }
 
-// validatedFieldChanged must list every annotation that a validator reads.
+// validatedFieldChanged must list every label and annotation that a validator reads.
 func validatedFieldChanged() admissionv1.MatchCondition {
 	annotations := []string{v1.AnnotationReconcileMode, v1.AnnotationDeletionGracePeriod, v1.AnnotationMoved, pkgv1.AnnotationResponseTTL}
-	changed := make([]string, len(annotations))
-	for i, key := range annotations {
-		changed[i] = fmt.Sprintf("object.metadata.?annotations[?%[1]q] != oldObject.metadata.?annotations[?%[1]q]", key)
+	const keyChanged = "object.metadata.?%[1]s[?%[2]q] != oldObject.metadata.?%[1]s[?%[2]q]"
+	changed := []string{fmt.Sprintf(keyChanged, "labels", shard.Label)}
+	for _, key := range annotations {
+		changed = append(changed, fmt.Sprintf(keyChanged, "annotations", key))
 	}
 	return admissionv1.MatchCondition{
 		Name:       "validated-field-changed",

@@ -183,10 +183,11 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 		kind    schema.GroupVersionResource
 		handler admission.Handler
 	}
+	xrds := xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client, c.Dynamic, schemachange.Stored(c.Lister))
 	all := []validated{
 		{
 			v1.GroupVersion.WithResource("compositeresourcedefinitions"),
-			xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client, c.Dynamic, schemachange.Stored(c.Lister)),
+			&shardLabelHandler{leases: c.Client, namespace: c.Namespace, clock: c.Clock, next: xrds},
 		},
 		{v1.GroupVersion.WithResource("compositions"), compositionValidator(c.Client, c.Discovery)},
 		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client)},

@@ -25,13 +25,23 @@ func ReadTopology(ctx context.Context, cached client.Reader, namespace string, s
 		if name == Default {
 			continue // Its Lease is not cached.
 		}
-		lease := &coordinationv1.Lease{}
-		if err := cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name.LeaseName()}, lease); client.IgnoreNotFound(err) != nil {
-			return Topology{}, fmt.Errorf("cannot get the Lease of shard %q: %w", name, err)
+		hasLeader, err := HasLeader(ctx, cached, namespace, name, now)
+		if err != nil {
+			return Topology{}, err
 		}
-		if !IsLive(lease, now) {
+		if !hasLeader {
 			t.Missing = append(t.Missing, name)
 		}
 	}
 	return t, nil
+}
+
+// HasLeader reports whether a named shard has a live Lease in the namespace. A leader that crashed
+// counts until its Lease expires.
+func HasLeader(ctx context.Context, cached client.Reader, namespace string, name Name, now time.Time) (bool, error) {
+	lease := &coordinationv1.Lease{}
+	if err := cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name.LeaseName()}, lease); client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("cannot get the Lease of shard %q: %w", name, err)
+	}
+	return IsLive(lease, now), nil
 }

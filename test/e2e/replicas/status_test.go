@@ -45,14 +45,22 @@ func (r *warningRecorder) HandleWarningHeader(_ int, _, text string) { *r = appe
 // waitDeletion repeats a dry run until it has exactly one warning or error for each text.
 func (env *testEnv) waitDeletion(cfg *rest.Config, obj client.Object, want ...string) {
 	env.T.Helper()
+	env.waitAdmission(cfg, "the deletion of "+obj.GetName(), want, func(c client.Client) error {
+		return c.Delete(env.T.Context(), obj, client.DryRunAll)
+	})
+}
+
+// waitAdmission repeats a request until it has exactly one warning or error for each text.
+func (env *testEnv) waitAdmission(cfg *rest.Config, what string, want []string, request func(client.Client) error) {
+	env.T.Helper()
 	var got warningRecorder
 	cfg = rest.CopyConfig(cfg)
 	cfg.WarningHandler, cfg.WarningHandlerWithContext = &got, nil
 	c, err := client.New(cfg, client.Options{Scheme: env.Client.Scheme(), Mapper: env.Client.RESTMapper()})
 	env.Must(err)
-	env.Eventually(fmt.Sprintf("the deletion of %s to report %q", obj.GetName(), want), func() (bool, string) {
+	env.Eventually(fmt.Sprintf("%s to report %q", what, want), func() (bool, string) {
 		got = nil
-		if err := c.Delete(env.T.Context(), obj, client.DryRunAll); err != nil {
+		if err := request(c); err != nil {
 			got = append(got, "error: "+err.Error())
 		}
 		got = slices.DeleteFunc(got, func(text string) bool { return strings.Contains(text, "deprecated") })
