@@ -1,6 +1,6 @@
-# Installs the default shard and the shards a and b. See docs/operate/scaling.md.
+# Adds the shards a and b to the installation of make quickstart. See docs/operate/scaling.md.
 #
-#   kubectl apply -k config/overlays/sharded
+#   make deploy CONFIG=config/overlays/sharded IMG=IMAGE
 #   kubectl label xrd NAME crosswatch.io/shard=a
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -7,9 +7,12 @@ package install
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/yaml"
 
+	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
@@ -43,6 +47,22 @@ func TestDefaultIsApplied(t *testing.T) {
 		}
 		if len(lines) != objects {
 			t.Errorf("apply %s named %d objects, config/default has %d", tc.side, len(lines), objects)
+		}
+	}
+}
+
+// An object that differed would be changed when a user adds shards to the README's installation.
+func TestShardedOverlayOnlyAddsToTheQuickstart(t *testing.T) {
+	sharded := render(t, "overlays/sharded")
+	for _, want := range render(t, "overlays/quickstart") {
+		if !slices.ContainsFunc(sharded, func(got unstructured.Unstructured) bool { return reflect.DeepEqual(got, want) }) {
+			t.Errorf("the sharded overlay changes or omits %s %q", want.GetKind(), want.GetName())
+		}
+	}
+	for _, object := range sharded {
+		isShard := object.GetKind() == "Deployment" && object.GetLabels()[shard.Label] != ""
+		if isShard && !strings.Contains(fmt.Sprint(object.Object["spec"]), "--query-bind-address") {
+			t.Errorf("Deployment %q does not serve the query API", object.GetName())
 		}
 	}
 }
