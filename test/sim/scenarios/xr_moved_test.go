@@ -141,7 +141,8 @@ func TestMovedResourceIsHeldIfBothNamesHaveAnObject(t *testing.T) {
 func TestMovedResourceWaitsForAPipelineThatNeedsItsStoredName(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := newMoveEnv(t)
-		env.Release("# {{ .observed.resources.db.resource.kind }}"+movetest.Database("db"), movetest.Moved("db", "data"))
+		const needsDB = `{{ if not .observed.resources.db }}{{ fail "db is not observed" }}{{ end }}`
+		env.Release(needsDB+movetest.Database("db"), movetest.Moved("db", "data"))
 		env.ExpectKept("db")
 	})
 }
