@@ -1,21 +1,22 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package templates is a test function that renders desired resources as YAML from a Go template,
-// with the request as data.
+// Package templates is a stand-in for function-go-templating. It renders desired resources as YAML
+// from a Go template, with the request as data. docs/start/demo.md lists what it lacks.
 package templates
 
 import (
-	"encoding/base64"
-	"encoding/json"
+	"bytes"
+	"errors"
 	"fmt"
-	"strconv"
-	"strings"
+	"io"
 	"text/template"
 
+	"github.com/Masterminds/sprig/v3"
+	yamlv3 "go.yaml.in/yaml/v3"
 	"google.golang.org/protobuf/encoding/protojson"
-	"k8s.io/apimachinery/pkg/util/rand"
-	"sigs.k8s.io/yaml"
+	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/yaml"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
@@ -31,39 +32,29 @@ const annotationReady = "gotemplating.fn.crossplane.io/ready"
 // metaAPIVersion is that of the documents that are not resources.
 const metaAPIVersion = "meta.gotemplating.fn.crossplane.io/v1alpha1"
 
-var helpers = template.FuncMap{
-	"randAlphaNum": rand.String,
-	"add1":         func(n int) int { return n + 1 },
-	"sub":          func(a, b any) int { return toInt(a) - toInt(b) },
-	"int":          toInt,
-	"dig":          dig,
-	"quote":        strconv.Quote,
-	"b64enc":       func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) },
-	"getExtraResources": func(request map[string]any, name string) []any {
-		items, _ := dig("requiredResources", name, "items", nil, request).([]any)
-		return items
-	},
+var helpers = newHelpers()
+
+func newHelpers() template.FuncMap {
+	all := sprig.TxtFuncMap()
+	// The real function does not let a template read the environment of its process.
+	delete(all, "env")
+	delete(all, "expandenv")
+	all["toYaml"] = toYAML
+	all["getExtraResources"] = requiredItems
+	return all
 }
 
-// toInt converts a number of the request or of the template.
-func toInt(number any) int {
-	if n, ok := number.(float64); ok {
-		return int(n)
-	}
-	n, _ := number.(int)
-	return n
+// toYAML formats a value like the real function: with an indent of four, and a final newline.
+func toYAML(value any) (string, error) {
+	text, err := yamlv3.Marshal(value)
+	return string(text), err
 }
 
-// dig takes the keys of a path, a default and a map.
-func dig(args ...any) any {
-	keys, fallback, value := args[:len(args)-2], args[len(args)-2], args[len(args)-1]
-	for _, key := range keys {
-		fields, _ := value.(map[string]any)
-		if value = fields[fmt.Sprint(key)]; value == nil {
-			return fallback
-		}
-	}
-	return value
+func requiredItems(request map[string]any, name string) []any {
+	all, _ := request["requiredResources"].(map[string]any)
+	required, _ := all[name].(map[string]any)
+	items, _ := required["items"].([]any)
+	return items
 }
 
 // Input is the function's input in a pipeline step.
@@ -73,22 +64,32 @@ type Input struct {
 	} `json:"inline"`
 }
 
-// Handle is a functions.Handler.
+// Handle is a functions.Handler. It reports each failure as a fatal result that names the stand-in,
+// because the real function may accept the same input.
 func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp := respond.To(req)
+	if err := compose(req, rsp); err != nil {
+		respond.Fatal(rsp, "stand-in for function-go-templating (see docs/start/demo.md): %v", err)
+	}
+	return rsp, nil
+}
+
+func compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
 	in := &Input{}
 	if err := respond.Input(req, in); err != nil {
-		return nil, err
+		return err
 	}
-	rsp := respond.To(req)
 	objects, err := render(in.Inline.Template, req)
 	if err != nil {
-		respond.Fatal(rsp, "%v", err)
-		return rsp, nil
+		return err
 	}
 	for _, object := range objects {
-		if object["apiVersion"] == metaAPIVersion && object["kind"] == "ExtraResources" {
+		if object["apiVersion"] == metaAPIVersion {
+			if object["kind"] != "ExtraResources" {
+				return fmt.Errorf("documents of kind %v are not supported", object["kind"])
+			}
 			if err := require(rsp, object["requirements"]); err != nil {
-				return nil, err
+				return err
 			}
 			continue
 		}
@@ -103,8 +104,7 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 			continue
 		}
 		if name == "" {
-			respond.Fatal(rsp, "a %v has no annotation %s", object["kind"], annotationName)
-			return rsp, nil
+			return fmt.Errorf("a %v has no annotation %s", object["kind"], annotationName)
 		}
 		ready := fnv1.Ready_READY_UNSPECIFIED
 		if annotations[annotationReady] == "True" {
@@ -114,7 +114,7 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		delete(annotations, annotationReady)
 		respond.Desire(rsp, name, object, ready)
 	}
-	return rsp, nil
+	return nil
 }
 
 // require adds the requirements of an ExtraResources document. It supports only labels.
@@ -138,31 +138,36 @@ func require(rsp *fnv1.RunFunctionResponse, requirements any) error {
 }
 
 func render(text string, req *fnv1.RunFunctionRequest) ([]map[string]any, error) {
-	parsed, err := template.New("input").Funcs(helpers).Option("missingkey=error").Parse(text)
+	parsed, err := template.New("input").Funcs(helpers).Parse(text)
 	if err != nil {
-		return nil, fmt.Errorf("this stand-in for function-go-templating cannot read the template (see docs/start/demo.md): %w", err)
+		return nil, fmt.Errorf("cannot read the template: %w", err)
 	}
 	raw, err := protojson.Marshal(req)
 	if err != nil {
 		return nil, err
 	}
+	// This decoder keeps integers, so that a template can compare them and prints no exponent.
 	var request map[string]any
 	if err := json.Unmarshal(raw, &request); err != nil {
 		return nil, err
 	}
-	var out strings.Builder
+	var out bytes.Buffer
 	if err := parsed.Execute(&out, request); err != nil {
 		return nil, fmt.Errorf("cannot execute the template: %w", err)
 	}
 	var objects []map[string]any
-	for _, document := range strings.Split(out.String(), "\n---\n") {
-		object := map[string]any{}
-		if err := yaml.Unmarshal([]byte(document), &object); err != nil {
+	documents := yaml.NewYAMLToJSONDecoder(&out)
+	for {
+		var object map[string]any
+		err := documents.Decode(&object)
+		if errors.Is(err, io.EOF) {
+			return objects, nil
+		}
+		if err != nil {
 			return nil, fmt.Errorf("the template produced invalid YAML: %w", err)
 		}
 		if len(object) > 0 {
 			objects = append(objects, object)
 		}
 	}
-	return objects, nil
 }
