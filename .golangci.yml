@@ -194,6 +194,10 @@ linters:
             - {pkg: github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch, desc: the operator does not link the plugin}
             - {pkg: github.com/crosswatch-io/crosswatch/internal/migration, desc: the operator does not link the plugin}
             - {pkg: github.com/crosswatch-io/crosswatch/test/, desc: only tests import test code}
+        # Neither the operator nor the plugin imports test code, so neither links Sprig.
+        sprig:
+          files: [$all, "!**/test/framework/functions/templates/**"]
+          deny: [{pkg: github.com/Masterminds/sprig, desc: only the template stand-in uses Sprig}]
         # The plugin runs on workstations. It links no registry client or API server, and only standalone
         # links controllers.
         standalone:
@@ -201,6 +205,7 @@ linters:
           deny:
             - {pkg: github.com/crosswatch-io/crosswatch/cmd/crosswatch/, desc: the plugin does not link the whole operator}
             - {pkg: github.com/crosswatch-io/crosswatch/controllers/pkg/, desc: the plugin links no registry client}
+            - {pkg: github.com/crosswatch-io/crosswatch/test/, desc: only tests import test code}
             - {pkg: k8s.io/apiserver/, desc: the plugin links no API server}
         plugin:
           list-mode: lax
