@@ -91,7 +91,7 @@ func TestCompositionIsNotPruned(t *testing.T) {
 	if err := newValidator(t, compositionsFile, "v1").admit(got, nil); err != nil {
 		t.Fatal(err)
 	}
-	want := merge(object(t, composition), map[string]any{"spec": map[string]any{"mode": "Pipeline", "unusedRevisionHistoryLimit": int64(1)}})
+	want := merge(object(t, composition), map[string]any{"spec": map[string]any{"mode": "Pipeline"}})
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("stored object (-want +got):\n%s", diff)
 	}

@@ -60,8 +60,8 @@ type CompositionSpec struct {
 	WriteConnectionSecretsToNamespace *string `json:"writeConnectionSecretsToNamespace,omitempty"`
 
 	// UnusedRevisionHistoryLimit is the number of unused revisions to retain if the operator runs
-	// with --enable-composition-revision-gc. 0 retains all. It is not part of any revision.
-	// +kubebuilder:default=1
+	// with --enable-composition-revision-gc. 0 retains all. If unset, the operator retains 1. It is
+	// not part of any revision.
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	UnusedRevisionHistoryLimit *int64 `json:"unusedRevisionHistoryLimit,omitempty"`

@@ -2004,10 +2004,10 @@ spec:
                 - step
                 x-kubernetes-list-type: map
               unusedRevisionHistoryLimit:
-                default: 1
                 description: |-
                   UnusedRevisionHistoryLimit is the number of unused revisions to retain if the operator runs
-                  with --enable-composition-revision-gc. 0 retains all. It is not part of any revision.
+                  with --enable-composition-revision-gc. 0 retains all. If unset, the operator retains 1. It is
+                  not part of any revision.
                 format: int64
                 minimum: 0
                 type: integer

@@ -58,11 +58,6 @@ func takeSnapshot(objects []*object, known sets.Set[types.UID]) snapshot {
 		normalize(o)
 		f.add("", o.Object)
 		maps.DeleteFunc(f, func(path, _ string) bool { return isNudge(path) })
-		// Before 2.5, Crossplane's schema lacks this field and its default.
-		if limit := ".spec.unusedRevisionHistoryLimit"; f[limit] == "1" {
-			delete(f, limit)
-			delete(f, ownersOf+limit)
-		}
 		s[keyOf(o)] = f
 	}
 	return s
