@@ -57,7 +57,7 @@ webhooks:
 readiness:
   # If empty, 8081.
   port: ""
-# The aggregated API that most kubectl crosswatch commands need.
+# The aggregated API that most kubectl crosswatch commands need. It is not registered if replicas is 0.
 queryAPI:
   enabled: false
 # Restricts ingress to the ports of the operator and the RBAC manager.

@@ -156,6 +156,23 @@ func TestUsageWebhookIsNeverPruned(t *testing.T) {
 	}
 }
 
+func TestZeroReplicasOmitOnlyTheAPIService(t *testing.T) {
+	t.Parallel()
+	const apiService = "APIService/v1alpha1.query.crosswatch.io"
+	want := render(t, source, "platform", "queryAPI: {enabled: true}")
+	if want[apiService] == nil {
+		t.Fatalf("with one replica, the chart lacks %s", apiService)
+	}
+	delete(want, apiService)
+	for _, id := range []string{"Deployment/crosswatch", "Deployment/crosswatch-rbac-manager"} {
+		want[id].Object["spec"].(map[string]any)["replicas"] = float64(0)
+	}
+	got := render(t, source, "platform", "{queryAPI: {enabled: true}, replicas: 0, rbacManager: {replicas: 0}}")
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("objects with zero replicas (-want +got):\n%s", diff)
+	}
+}
+
 func TestTemplateKeepsTheSecretsOfCrossplanesChart(t *testing.T) {
 	t.Parallel()
 	all := render(t, source, "platform", "")

@@ -43,13 +43,17 @@ object that is the argument. Options that the object already sets take precedenc
   {{- ternary . list (not (empty (. | default list | compact))) | toJson }}
 {{- end }}
 
-{{/* Prints "true" if the values disable the object. */}}
+{{/*
+Prints "true" if the values disable the object. An APIService without a server would keep deleted
+namespaces in Terminating, and keep Argo CD from finishing a sync.
+*/}}
 {{- define "crosswatch.omitted" }}
   {{- $id := printf "%s/%s" .object.kind .object.metadata.name }}
   {{- if or
     (and (not .Values.rbacManager.deploy) .rbacManager)
     (and .Values.rbacManager.skipAggregatedClusterRoles (regexMatch "^ClusterRole(Binding)?/crossplane[-:]" $id))
     (and (not .Values.serviceAccount.create) (eq $id "ServiceAccount/crosswatch"))
+    (and (eq (int .Values.replicas) 0) (eq .object.kind "APIService"))
     (and (not .Values.networkPolicy.enabled) (eq .object.kind "NetworkPolicy"))
     (and (not .Values.webhooks.enabled) (not .object.webhooks) (regexMatch "^(ValidatingWebhookConfiguration/|Service/crosswatch-webhook)" $id))
   }}true{{ end }}
