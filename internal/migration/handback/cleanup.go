@@ -91,7 +91,7 @@ func (in *inspection) sweeps() (all []sweep) {
 		}
 	}
 	for _, p := range in.policies {
-		all = append(all, sweep{rolloutPolicies, named(p.Name), removing("status"), status}, sweep{rolloutPolicies, named(p.Name), removeFinalizer, nil})
+		all = append(all, sweep{rolloutPolicies, named(p.Name), resetPolicyStatus, status}, sweep{rolloutPolicies, named(p.Name), removeFinalizer, nil})
 	}
 	if len(in.XRDs) > 0 {
 		return all
@@ -123,6 +123,12 @@ func removeOperatorStatus(u *unstructured.Unstructured) {
 		commonv1.TypeClaimMissing)
 	unstructured.RemoveNestedField(u.Object, "status", xr.FieldDeletionHolds)
 	unstructured.RemoveNestedField(u.Object, "status", xr.FieldRecords)
+}
+
+// resetPolicyStatus keeps only the generation. Without it, the CRD's default would make GitOps tools
+// wait forever for a reconcile of the policy.
+func resetPolicyStatus(u *unstructured.Unstructured) {
+	u.Object["status"] = fields{"observedGeneration": u.GetGeneration()}
 }
 
 func removeFinalizer(u *unstructured.Unstructured) {

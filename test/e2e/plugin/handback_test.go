@@ -47,6 +47,11 @@ func TestSecondTakeoverAfterAnAbortChangesNothing(t *testing.T) {
 			t.Errorf("the cleanup left %s:\n%s", word, left)
 		}
 	}
+	// GitOps tools wait for an object whose status describes another generation.
+	generations := strings.Fields(c.output("get", "rolloutpolicy/databases", "-o=jsonpath={.metadata.generation} {.status.observedGeneration}"))
+	if generations[0] != generations[1] {
+		t.Errorf("the policy has generation %s, but its status describes %s", generations[0], generations[1])
+	}
 
 	// Under Crossplane, the users accept the aborted revision after all.
 	for name := range strings.FieldsSeq(c.output("get", "-n", "shop", "databases,xdatabases", "-o=name")) {
