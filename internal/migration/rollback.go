@@ -110,7 +110,11 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 	}
 	// A resumed rollback leaves this check to inspectOrRestart, which can start the operator again.
 	if !r.resumed && !r.switched() {
-		if err := r.inspect(ctx, r.operatorRuns()); err != nil {
+		err := r.inspect(ctx, r.operatorRuns())
+		if tool != "" && !r.from.enabled() {
+			err = r.withRestartHint(ctx, err)
+		}
+		if err != nil {
 			return Plan{}, err
 		}
 	}
@@ -236,15 +240,17 @@ func (r *rollback) byCommit(tool string) Plan {
 			"and ProtectionPolicy crosswatch-rollback."}
 	}
 	stopped := func(ctx context.Context) error { return r.await(ctx, r.checkStopped) }
+	inspect := func(ctx context.Context) error { return r.withRestartHint(ctx, r.inspectStopped(ctx)) }
 	cleanup := r.cleanupStep(inUsePolicy, operatorStatus)
 	return Plan{
 		ByCommit: true,
 		Steps: []Step{
-			step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspectStopped, r.deleting(admissionObjects...)),
+			step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, inspect, r.deleting(admissionObjects...)),
 			step(cleanup.Description, cleanup.Run, r.printLeftovers),
 		},
 		Result: tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, and remove the replica\n" +
-			"counts, the image and Crosswatch's own args from the values. Do not delete the release or prune a CRD.",
+			"counts, the image and Crosswatch's own args from the values. Do not delete the release or prune a CRD.\n" +
+			"No engine runs until that commit has synced. See docs/operate/gitops.md#return-to-crossplane.",
 	}
 }
 
@@ -388,16 +394,20 @@ func (r *rollback) needsOperator(plan handback.Plan) bool {
 	return plan.Detaches() && !slices.Contains(r.Ignore, "Held")
 }
 
-// withRestartHint adds the command that restores the operator's deleted Deployments to a refusal.
+// withRestartHint adds the way to start the stopped operator to a refusal. It returns any other
+// error, or nil, unchanged.
 func (r *rollback) withRestartHint(ctx context.Context, refusal error) error {
 	if !errors.Is(refusal, handback.ErrBlocked) {
 		return refusal
 	}
 	how := "apply its manifests again"
 	source, err := r.latest(ctx, releaseSecrets(r.sourceRelease()))
-	if r.switched() {
+	switch {
+	case r.switched():
 		how = "undo the change that replaced it with Crossplane"
-	} else if source.Version > 0 && r.from.gitOpsTool() == "" {
+	case r.from.gitOpsTool() != "":
+		how = "revert the commit that stopped it, and wait for the sync"
+	case source.Version > 0:
 		how = fmt.Sprintf("run: helm rollback %s %d -n %s --no-hooks", source.Name, source.Version, r.namespace)
 	}
 	return errors.Join(fmt.Errorf("%w\nNo engine is running. To start Crosswatch, %s", refusal, how), err)

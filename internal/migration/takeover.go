@@ -160,15 +160,15 @@ func (m *migration) takeoverByCommit(ctx context.Context) (Plan, error) {
 	return Plan{
 		ByCommit: true,
 		Steps:    []Step{m.imageStep(pod, "--version")},
-		Result: fmt.Sprintf("%s\nKeep the namespace and your values, and add these:\n\n%s\nSee docs/operate/gitops.md#replace-crossplane.",
+		Result: fmt.Sprintf("%s\nKeep the namespace and your values, except for the image, and set these:\n\n%s\nSee docs/operate/gitops.md#replace-crossplane.",
 			takeoverCommits[m.from.gitOpsTool()], document),
 	}, nil
 }
 
 var takeoverCommits = map[string]string{
-	argoCD: `Argo CD manages Crossplane. Do not delete its Application. In one commit, change the source to
-Crosswatch's chart, set the sync option ServerSideApply=true, and enable pruning without PruneLast.`,
-	flux: `Flux manages Crossplane. Do not delete its HelmRelease. First commit these values:
+	argoCD: `Argo CD manages Crossplane. Do not delete or rename its Application. In one commit, change the source
+to Crosswatch's chart, set the sync option ServerSideApply=true, and enable pruning without PruneLast.`,
+	flux: `Flux manages Crossplane. Do not delete or rename its HelmRelease. First commit these values:
 
 replicas: 0
 rbacManager: {replicas: 0}
