@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -60,10 +61,11 @@ func (env *gitopsEnv) startArgoCD(logs string) {
 	start("argocd-redis", redis, "redis-server", "--bind", "127.0.0.1", "--port", redis, "--save", "")
 	repo := env.freePort()
 	start("argocd-repo-server", repo, "argocd", "--redis=127.0.0.1:"+redis,
-		"--address=127.0.0.1", "--port="+repo, "--metrics-address=127.0.0.1", "--metrics-port=0")
+		"--address=127.0.0.1", "--port="+repo, "--metrics-address=127.0.0.1", "--metrics-port=0", "--revision-cache-expiration=5s")
 	metrics := env.freePort()
 	start("argocd-application-controller", metrics, "argocd", "--redis=127.0.0.1:"+redis,
-		"--namespace=argocd", "--repo-server=127.0.0.1:"+repo, "--metrics-port="+metrics, "--persist-resource-health")
+		"--namespace=argocd", "--repo-server=127.0.0.1:"+repo, "--metrics-port="+metrics, "--persist-resource-health",
+		"--app-resync=30", "--app-resync-jitter=0")
 }
 
 func (env *gitopsEnv) freePort() string {
@@ -92,11 +94,10 @@ func (env *gitopsEnv) revert(name string) {
 	env.waitSynced(name, "Healthy")
 }
 
-// waitSynced requests a refresh, as a Git webhook does. It waits until the Application matches the
-// last commit, has the health, and runs no sync that would block the next commit.
+// waitSynced requests a refresh, as a Git webhook does, and waits until the Application is synced.
 func (env *gitopsEnv) waitSynced(name, health string) {
 	env.T.Helper()
-	head := env.run("git rev-parse HEAD")
+	synced := env.synced(name, health)
 	var requested time.Time
 	env.Eventually("Application "+name+" to be synced and "+health, func() (bool, string) {
 		// Argo CD 3.4 does not refresh an Application when one of its CRDs becomes established.
@@ -104,10 +105,33 @@ func (env *gitopsEnv) waitSynced(name, health string) {
 			requested = time.Now()
 			env.MergePatch(application(name), `{"metadata": {"annotations": {%q: "normal"}}}`, refresh)
 		}
-		app := env.Get(application(name))
-		return app.GetAnnotations()[refresh] == "" && app.Object["operation"] == nil && text(app, "status", "sync", "revision") == head &&
-			text(app, "status", "sync", "status") == "Synced" && text(app, "status", "health", "status") == health, describe(app)
+		return synced()
 	})
+}
+
+// waitPolled waits until Argo CD has found and synced the last commit without any request.
+func (env *gitopsEnv) waitPolled(names ...string) {
+	env.T.Helper()
+	for _, name := range names {
+		env.Eventually("Application "+name+" to be synced and Healthy", env.synced(name, "Healthy"))
+	}
+}
+
+// synced returns a check that the Application matches the last commit, has the health, and runs no
+// sync that would block the next commit.
+func (env *gitopsEnv) synced(name, health string) framework.Check {
+	head := env.run("git rev-parse HEAD")
+	return func() (bool, string) {
+		app := env.Get(application(name))
+		// The root Application can change the values after this one has seen the commit.
+		values, _, _ := unstructured.NestedMap(app.Object, "spec", "source", "helm")
+		compared, _, _ := unstructured.NestedMap(app.Object, "status", "sync", "comparedTo", "source", "helm")
+		current := text(app, "status", "sync", "revision") == head && reflect.DeepEqual(values, compared)
+		idle := app.GetAnnotations()[refresh] == "" && app.Object["operation"] == nil
+		status := text(app, "status", "sync", "status")
+		ok := current && idle && status == "Synced" && text(app, "status", "health", "status") == health
+		return ok, status + ": " + describe(app)
+	}
 }
 
 // waitReported requests a refresh, and waits until the Application's last result or its errors
@@ -141,4 +165,10 @@ func (env *gitopsEnv) deleteApplication(name string) {
 	env.T.Helper()
 	env.MergePatch(application(name), `{"metadata": {"finalizers": ["resources-finalizer.argocd.argoproj.io"]}}`)
 	env.Must(env.Client.Delete(env.T.Context(), application(name)))
+}
+
+// terminateSync ends the running sync, as argocd app terminate-op does.
+func (env *gitopsEnv) terminateSync(name string) {
+	env.T.Helper()
+	env.MergePatch(application(name), `{"status": {"operationState": {"phase": "Terminating"}}}`)
 }

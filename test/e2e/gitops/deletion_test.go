@@ -68,8 +68,7 @@ func (env *gitopsEnv) addTenant(name string) (file string, mr *unstructured.Unst
 	env.run("sed 's/: dev$/: " + name + "/; /sync-options/d; /crosswatch.io.prune/d' " + devFile + " >" + file)
 	env.push("tenants")
 	mr = env.managed()[key]
-	env.buckets[key] = env.directoryOf(mr)
-	env.Must(os.WriteFile(filepath.Join(env.buckets[key], "data"), []byte(mr.GetUID()), 0o600))
+	env.writeBucket(key, mr)
 	return file, mr
 }
 

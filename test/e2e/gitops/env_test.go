@@ -39,6 +39,8 @@ const (
 type gitopsEnv struct {
 	*framework.Env
 
+	// guide is the text of the GitOps guide.
+	guide string
 	// cloud contains a directory for each bucket.
 	cloud string
 	// buckets maps "namespace/resource name" to the directory of each bucket that must have its data.
@@ -54,6 +56,7 @@ func newEnv(t *testing.T) *gitopsEnv {
 	ctrl.SetLogger(logr.Discard())
 	env := &gitopsEnv{Env: &framework.Env{T: t}, cloud: t.TempDir(), buckets: map[string]string{}}
 	checkout := framework.Path(".")
+	env.guide = env.read(filepath.Join(checkout, "docs/operate/gitops.md"))
 	t.Setenv("PATH", filepath.Join(checkout, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"))
 	config := env.connect()
 	if regexp.MustCompile(`\.(crossplane|argoproj)\.io`).MatchString(env.run("kubectl get crds -o name")) {
@@ -128,13 +131,40 @@ func (env *gitopsEnv) run(script string) string {
 // edit replaces the matches of a regular expression in a file. The replacement can use ${0}.
 func (env *gitopsEnv) edit(path, pattern, replacement string) {
 	env.T.Helper()
-	content, err := os.ReadFile(path)
-	env.Must(err)
+	content := env.read(path)
 	expression := regexp.MustCompile(pattern)
-	if !expression.Match(content) {
+	if !expression.MatchString(content) {
 		env.T.Fatalf("%s does not match %q", path, pattern)
 	}
-	env.Must(os.WriteFile(path, expression.ReplaceAll(content, []byte(replacement)), 0o600))
+	env.write(path, expression.ReplaceAllString(content, replacement))
+}
+
+func (env *gitopsEnv) read(path string) string {
+	env.T.Helper()
+	content, err := os.ReadFile(path)
+	env.Must(err)
+	return string(content)
+}
+
+func (env *gitopsEnv) write(path, content string) {
+	env.T.Helper()
+	env.Must(os.MkdirAll(filepath.Dir(path), 0o750))
+	env.Must(os.WriteFile(path, []byte(content), 0o600))
+}
+
+// fromGuide returns the first code block in a section of the guide that contains the word.
+func (env *gitopsEnv) fromGuide(heading, word string) string {
+	env.T.Helper()
+	_, section, _ := strings.Cut(env.guide, "\n## "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, block := range regexp.MustCompile("(?s)(\n *)```\\w+(.*?)```").FindAllStringSubmatch(section, -1) {
+		indentation, code := block[1], block[2]
+		if strings.Contains(code, word) {
+			return strings.TrimSpace(strings.ReplaceAll(code, indentation, "\n"))
+		}
+	}
+	env.T.Fatalf("section %q of the guide has no code block with %q", heading, word)
+	return ""
 }
 
 func object(apiVersion, kind, namespace, name string) *unstructured.Unstructured {

@@ -51,6 +51,7 @@ func TestExample(t *testing.T) {
 	step("DeleteApplicationsAndRecover", deleteApplicationsAndRecover)
 	step("DeleteTenantsWithAUsage", deleteTenantsWithAUsage)
 	if os.Getenv("CHART") != "" {
+		step("RevertTheSwapAndRecover", revertTheSwapAndRecover)
 		step("LeaveForCrossplane", leaveForCrossplane)
 	}
 }

@@ -59,13 +59,18 @@ func (env *gitopsEnv) directoryOf(mr *unstructured.Unstructured) string {
 	return filepath.Join(env.cloud, mr.GetAnnotations()[bucket.AnnotationExternalName])
 }
 
+func (env *gitopsEnv) writeBucket(key string, mr *unstructured.Unstructured) {
+	env.T.Helper()
+	env.buckets[key] = env.directoryOf(mr)
+	env.Must(os.WriteFile(filepath.Join(env.buckets[key], "data"), []byte(mr.GetUID()), 0o600))
+}
+
 // writeData stores the UID of each Bucket in its bucket. It does not wait, so it fails if Argo CD
 // reported the tenants as healthy too early.
 func (env *gitopsEnv) writeData() {
 	env.T.Helper()
 	for key, mr := range env.managed() {
-		env.buckets[key] = env.directoryOf(mr)
-		env.Must(os.WriteFile(filepath.Join(env.buckets[key], "data"), []byte(mr.GetUID()), 0o600))
+		env.writeBucket(key, mr)
 	}
 	if len(env.buckets) != 4 {
 		env.T.Fatalf("got the buckets %v, want 4", env.buckets)

@@ -7,11 +7,14 @@ package gitops
 
 import (
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
@@ -22,79 +25,143 @@ const inventory = `
 	kubectl get -A stores,xstores,xrds,compositionrevisions,providerrevisions,functionrevisions -o custom-columns=:.metadata.name,:.metadata.uid
 	kubectl get -n crossplane-system pods -l pkg.crossplane.io/revision -o name`
 
-// swapValues are those of the guide, with a short grace period.
-const swapValues = `{args: [--enable-operations=false, --crossplane-namespace=$(POD_NAMESPACE), --deletion-grace-period=2s],
-      rbacManager: {aggregateToDefaultRoles: false, args: [--crossplane-namespace=$(POD_NAMESPACE)]}}`
+const takeoverSection = "Replace Crossplane"
 
-func swapFromCrossplane(env *gitopsEnv) {
-	env.run(`tar -xzf "$CHART" -C charts`)
-	env.commit()
-	env.edit(engineFile, `path: charts/crosswatch\n.*`, "path: charts/crossplane")
-	env.edit(engineFile, `ServerSideApply=true, `, "")
-	env.run("rm " + policyFile)
-	env.commit()
-	env.run("kubectl apply -f " + example + "argocd")
-	for _, name := range applications {
-		env.waitSynced(name, "Healthy")
+// onCrossplane is a merge patch for the engine's Application. Because of the Provider's later wave,
+// each sync waits until the chart's other objects are healthy.
+const onCrossplane = `
+metadata: {finalizers: [resources-finalizer.argocd.argoproj.io]}
+spec:
+  syncPolicy: {syncOptions: [CreateNamespace=true]}
+  source:
+    path: charts/crossplane
+    helm:
+      valueFiles: null
+      valuesObject:
+        extraObjects:
+        - apiVersion: pkg.crossplane.io/v1
+          kind: Provider
+          metadata:
+            name: provider-kubernetes
+            annotations: {argocd.argoproj.io/sync-wave: "1", argocd.argoproj.io/sync-options: SkipDryRunOnMissingResource=true}
+          spec: {package: "xpkg.crossplane.io/crossplane-contrib/provider-kubernetes:v1.0.0"}`
+
+// rootApplication syncs the engine's Application, so that a commit changes the chart and its values.
+const rootApplication = `
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: root, namespace: argocd, finalizers: [resources-finalizer.argocd.argoproj.io]}
+spec:
+  project: default
+  source: {repoURL: "file://$PWD", targetRevision: main, path: examples/gitops/argocd, directory: {include: crosswatch.yaml}}
+  destination: {server: "https://kubernetes.default.svc"}
+  syncPolicy: {automated: {prune: true, selfHeal: true}}`
+
+type fields = map[string]any
+
+func (env *gitopsEnv) parse(document string) (parsed fields) {
+	env.T.Helper()
+	env.Must(yaml.Unmarshal([]byte(document), &parsed))
+	return parsed
+}
+
+// merge applies a JSON merge patch in place.
+func merge(target, patch fields) {
+	for key, value := range patch {
+		nested, isMap := value.(fields)
+		existing, _ := target[key].(fields)
+		switch {
+		case value == nil:
+			delete(target, key)
+		case isMap && existing != nil:
+			merge(existing, nested)
+		default:
+			target[key] = value
+		}
 	}
+}
+
+// editEngine applies a merge patch to the file of the engine's Application.
+func (env *gitopsEnv) editEngine(patch fields) {
+	env.T.Helper()
+	app := env.parse(env.read(engineFile))
+	merge(app, patch)
+	document, err := yaml.Marshal(app)
+	env.Must(err)
+	env.write(engineFile, string(document))
+}
+
+func (env *gitopsEnv) editValues(patch fields) {
+	env.T.Helper()
+	env.editEngine(fields{"spec": fields{"source": fields{"helm": fields{"valuesObject": patch}}}})
+}
+
+func (env *gitopsEnv) waitEngineSynced() {
+	env.T.Helper()
+	env.waitPolled("root", "crosswatch")
+}
+
+// startOnCrossplane installs Crossplane and the example, without its RolloutPolicy.
+func (env *gitopsEnv) startOnCrossplane() {
+	env.run(`tar -xzf "$CHART" -C charts && rm ` + policyFile)
+	env.editEngine(env.parse(onCrossplane))
+	env.commit()
+	env.run("kubectl apply -f - <<EOF" + rootApplication + "\nEOF")
+	env.run("kubectl apply -f " + example + "argocd/platform.yaml -f " + example + "argocd/tenants.yaml")
+	env.waitPolled("root")
+	env.waitPolled(applications...)
 	// The health script does not wait for a claim to which Crossplane has not written a status.
 	env.run("kubectl wait -A stores --all --for=condition=Ready --timeout=5m && kubectl wait pkg --all --for=condition=Healthy --timeout=5m")
 	env.writeData()
+}
+
+// prepareTakeover runs the guide's command, and makes the guide's edit with the printed values.
+func (env *gitopsEnv) prepareTakeover() {
+	command := env.fromGuide(takeoverSection, "migrate takeover")
+	out := env.run(strings.Replace(command, "registry.example.org/crosswatch:v1", os.Getenv("IMG"), 1) + " --yes")
+	env.T.Log(out)
+	_, printed, _ := strings.Cut(out, "set these:\n")
+	printed, _, _ = strings.Cut(printed, "\nSee ")
+	values := env.parse(printed)
+
+	edit := env.parse(env.fromGuide(takeoverSection, "valuesObject"))
+	unstructured.RemoveNestedField(edit, "spec", "source", "repoURL")
+	shown, _, err := unstructured.NestedMap(edit, "spec", "source", "helm", "valuesObject")
+	env.Must(err)
+	shown["image"] = values["image"]
+	if diff := cmp.Diff(shown, values); diff != "" {
+		env.T.Fatalf("the values differ (-guide +command):\n%s", diff)
+	}
+	env.editEngine(edit)
+	values["args"] = append(values["args"].([]any), "--deletion-grace-period=2s")
+	env.editValues(values)
+}
+
+func swapFromCrossplane(env *gitopsEnv) {
+	rolloutPolicy := env.read(policyFile)
+	env.startOnCrossplane()
 	before, production := env.run(inventory), env.unchanged("prod/data")
+	env.prepareTakeover()
 
 	env.T.Log("Crosswatch must not start while Crossplane's pod is slow to terminate.")
 	pods := &corev1.PodList{}
 	env.Must(env.Client.List(env.T.Context(), pods, client.MatchingLabels{"app": "crossplane"}))
 	env.MergePatch(&pods.Items[0], `{"metadata": {"finalizers": ["example.org/slow"]}}`)
-	env.run("git revert --no-commit HEAD")
-	env.edit(engineFile, `helm: \{`, "${0}valuesObject: "+swapValues+", ")
-	env.run("kubectl apply -f " + engineFile)
+	env.commit()
 	env.expectRefusal("crosswatch", "crosswatch-leader-election")
 	env.expectRefusal("crosswatch-rbac-manager", "crosswatch-rbac-manager")
 	env.MergePatch(&pods.Items[0], `{"metadata": {"finalizers": null}}`)
-	env.waitSynced("crosswatch", "Healthy")
-	env.run("kubectl wait --for=create --timeout=5m dependencywatchstatus/cluster && kubectl wait --for=condition=Converged --timeout=5m dependencywatchstatus/cluster")
+	env.waitEngineSynced()
+	env.run(env.fromGuide(takeoverSection, "kubectl wait"))
 
-	env.push("platform") // Adds the RolloutPolicy.
+	env.write(policyFile, rolloutPolicy)
+	env.push("platform")
 	env.waitPhase(v1alpha1.RolloutComplete)
 	env.waitSynced("tenants", "Healthy")
 	env.Consistently("production is unchanged", 0, production)
 	if diff := cmp.Diff(before, env.run(inventory)); diff != "" {
 		env.T.Errorf("the swap changed objects (-before +after):\n%s", diff)
 	}
-}
-
-// leaveForCrossplane starts while production holds a bucket, and Argo CD keeps trying to delete its claim.
-func leaveForCrossplane(env *gitopsEnv) {
-	const rollBack = "kubectl crosswatch migrate rollback --yes --ignore=GracePeriod" // The swap deletes the Deployment with that flag.
-	const swapBack = `kubectl patch -n argocd application/crosswatch --type=merge -p '{"spec": {"source": {"path": "charts/crossplane", "helm": null}}}'`
-
-	env.T.Log("A revert of the swap alone does not start Crossplane.")
-	env.run(swapBack)
-	env.run(`kubectl wait -n crossplane-system deployment/crossplane --for=create --timeout=5m
-		kubectl wait -n crossplane-system deployment/crossplane --for=condition=ReplicaFailure --timeout=5m
-		kubectl wait -n crossplane-system deployment/crosswatch --for=delete --timeout=5m`)
-	if out, err := env.shell(rollBack); err == nil || !strings.Contains(out, "undo the change") {
-		env.T.Fatalf("the rollback returned %v, want a refusal with its remedy:\n%s", err, out)
-	}
-	if out, err := env.shell("kubectl delete -n prod store/invoices --dry-run=server"); err == nil || !strings.Contains(out, "nousages") {
-		env.T.Fatalf("a deletion returned %v, want the Usage webhook to fail closed:\n%s", err, out)
-	}
-	env.Consistently("the held bucket keeps its data", quietPeriod, env.dataIsIntact)
-
-	env.T.Log("With the operator, the rollback detaches the bucket. After the swap, it starts Crossplane.")
-	env.run("kubectl apply -f " + engineFile)
-	env.waitSynced("crosswatch", "Healthy")
-	env.T.Log(env.run(rollBack))
-	env.run(swapBack + `
-		kubectl wait -n crossplane-system deployment/crossplane --for=create --timeout=5m
-		kubectl wait -n crossplane-system pods -l app.kubernetes.io/name=crosswatch --for=delete --timeout=5m`)
-	env.T.Log(env.run(rollBack))
-	// The XR observes the claim's edit only if both of Crossplane's controllers have reconciled.
-	env.run(`kubectl patch -n prod store/invoices --type=merge -p '{"spec": {"compositionUpdatePolicy": "Manual"}}'
-		kubectl wait xstores --all --for=jsonpath={.spec.compositionUpdatePolicy}=Manual --timeout=5m
-		kubectl wait xstores --all --for=condition=Synced --timeout=5m`)
-	env.Consistently("production keeps its data", quietPeriod, env.dataIsIntact)
 }
 
 // expectRefusal waits until a Deployment's pod has exited because of Crossplane, without leading.
