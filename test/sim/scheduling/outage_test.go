@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -30,9 +31,6 @@ func (o *overload) unsynced(since time.Time) sets.Set[string] {
 		o.Must(o.Client.List(o.T.Context(), list))
 		for _, xr := range list.Items {
 			name := xr.GetName()
-			if claim := text(xr.Object, "spec", "claimRef", "name"); claim != "" {
-				name = claim
-			}
 			if !strings.HasPrefix(name, idlePrefix) || text(xr.Object, "spec", "tenant") != o.Namespace {
 				continue
 			}
@@ -47,14 +45,14 @@ func (o *overload) unsynced(since time.Time) sets.Set[string] {
 	return names
 }
 
-// interrupted returns the XRs whose call has ended since the function stopped. It has lost its connection.
-func (o *overload) interrupted(stopped time.Time) sets.Set[string] {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+// interrupted returns the XRs that have reported a lost call, which may have crashed the function.
+func (o *overload) interrupted() sets.Set[string] {
+	events := &eventsv1.EventList{}
+	o.Must(o.Client.List(o.T.Context(), events))
 	names := sets.New[string]()
-	for name, call := range o.ended {
-		if !call.at.Before(stopped.Add(-time.Second)) {
-			names.Insert(name, strings.TrimSuffix(name, "-nested"))
+	for _, e := range events.Items {
+		if strings.Contains(e.Note, o.FunctionName("platform")) && strings.Contains(e.Note, "the connection was lost") {
+			names.Insert(e.Regarding.Name)
 		}
 	}
 	return names
@@ -82,7 +80,8 @@ func TestOnlyChangedXRsReportABriefOutage(t *testing.T) {
 				settings, readers := o.addReaders(1)
 				edited := o.add("edited", object{})
 				o.grow(tc.xrs, tc.cost)
-				for _, outage := range []time.Duration{15 * time.Second, 2 * time.Minute} {
+				// The second outage outlasts the timeout of a call that would wait for a connection.
+				for _, outage := range []time.Duration{15 * time.Second, 130 * time.Second} {
 					o.expectBriefOutage(outage, func() {
 						o.MergePatch(edited, `{"spec":{"value":%q}}`, outage)
 						o.MergePatch(settings, `{"data":{"value":%q}}`, outage)
@@ -110,7 +109,6 @@ func (o *overload) expectBriefOutage(outage time.Duration, meanwhile func()) {
 		o.T.Errorf("the changed XRs have reported the outage after %s", took)
 	}
 	<-time.After(time.Until(stopped.Add(outage)))
-	interrupted := o.interrupted(stopped)
 	postponed := o.calledBefore(time.Now().Add(-framework.SDKTTL))
 	o.setCost(20 * time.Millisecond) // The function is not saturated.
 	o.Must(o.server.Restart())
@@ -120,6 +118,7 @@ func (o *overload) expectBriefOutage(outage time.Duration, meanwhile func()) {
 		late := o.calledBefore(returned.Add(-framework.SDKTTL))
 		return late == 0, fmt.Sprintf("%d XRs are not renewed", late)
 	})
+	interrupted := o.interrupted()
 	took := time.Since(returned).Round(time.Second)
 	o.T.Logf("An outage of %s interrupted %d calls, and postponed %d renewals until at most %s after its end", outage, len(interrupted), postponed, took)
 	if postponed == 0 || took > 2*time.Minute && framework.IsSimulated() {
@@ -144,7 +143,7 @@ func TestAllXRsReportALongOutage(t *testing.T) {
 		<-time.After(time.Second)
 		o.server.Stop()
 		<-time.After(4 * time.Minute)
-		if lost := o.unsynced(stopped).Difference(o.interrupted(stopped)); len(lost) > 0 {
+		if lost := o.unsynced(stopped).Difference(o.interrupted()); len(lost) > 0 {
 			t.Errorf("%d XRs have lost Synced after four minutes", len(lost))
 		}
 		for len(o.unsynced(stopped)) < o.idle {
@@ -199,8 +198,8 @@ func TestRolloutHaltsIfTheCanaryCannotReachItsFunction(t *testing.T) {
 
 				<-time.After(3 * time.Minute)
 				s := env.Wait(watchv1alpha1.ReasonTooManyFailures)
-				if s.StableRevision != stable || s.Updated != 1 {
-					t.Errorf("%d XRs have moved, and revision %q is stable", s.Updated, s.StableRevision)
+				if s.Step != 1 || s.Updated != 1 || s.StableRevision != stable {
+					t.Errorf("the rollout is at step %d, %d XRs have moved, and revision %q is stable", s.Step, s.Updated, s.StableRevision)
 				}
 			})
 		})

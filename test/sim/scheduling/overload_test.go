@@ -54,20 +54,15 @@ type overload struct {
 	// calledAt has the time of the last call of each idle XR, and longestGap the longest time between two.
 	calledAt   map[string]time.Time
 	longestGap time.Duration
-	// calls counts those of all XRs, and ended has the last call of each XR that has ended.
-	calls int
-	ended map[string]endedCall
-}
-
-type endedCall struct {
-	at      time.Time
-	release string
+	// calls counts those of all XRs, and releases has the release in each XR's last call.
+	calls    int
+	releases map[string]string
 }
 
 // newOverload has a function that serves the given number of calls at once.
 func newOverload(t *testing.T, s shape, slots int) *overload {
 	t.Helper()
-	o := &overload{shape: s, slots: make(chan struct{}, slots), calledAt: map[string]time.Time{}, ended: map[string]endedCall{}}
+	o := &overload{shape: s, slots: make(chan struct{}, slots), calledAt: map[string]time.Time{}, releases: map[string]string{}}
 	env := framework.New(t).AsShipped()
 	o.platform = newPlatformIn(env, framework.AppKind, func(next functions.Handler) functions.Handler { return o.serve(env.Namespace, next) })
 	rollouttest.RunProvider(env)
@@ -100,7 +95,7 @@ func (o *overload) serve(namespace string, scheduler functions.Handler) function
 		o.slots <- struct{}{}
 		defer func() { <-o.slots }()
 		<-time.After(o.record(nameOf(req)))
-		o.recordEnd(req)
+		o.recordRelease(req)
 		switch {
 		case text(respond.Observed(req), "spec", "tenant") != "":
 			return composeMember(req), nil
@@ -125,10 +120,10 @@ func (o *overload) record(name string) (cost time.Duration) {
 	return o.cost
 }
 
-func (o *overload) recordEnd(req *fnv1.RunFunctionRequest) {
+func (o *overload) recordRelease(req *fnv1.RunFunctionRequest) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.ended[nameOf(req)] = endedCall{at: time.Now(), release: releaseOf(req)}
+	o.releases[nameOf(req)] = releaseOf(req)
 }
 
 // releaseOf returns the release in the input, or else the one that a parent has passed on.

@@ -94,8 +94,8 @@ func (o *overload) totalCalls() int {
 func (o *overload) calledWith(release string) (count int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for _, call := range o.ended {
-		if call.release == release {
+	for _, last := range o.releases {
+		if last == release {
 			count++
 		}
 	}
@@ -162,7 +162,7 @@ func changeDuringALargeOne(o *overload, sizes []int, large largeChange) {
 		after, _ := o.counts()
 		ahead := after - before
 		o.T.Logf("%d XRs: %s took %s, beside %d other calls", o.idle, what, time.Since(began).Round(time.Second/10), ahead)
-		const noise = 40 // A change that waited for the added XRs would see hundreds more.
+		noise := limit / 2 // A change that waited for the added XRs would see 600 more.
 		if smaller, ok := inSmallerFleet[what]; ok {
 			limit = min(limit, smaller+noise)
 		}
