@@ -104,7 +104,8 @@ func validationWebhooks(r endpoint, kinds []schema.GroupVersionResource) []admis
 func validatedFieldChanged() admissionv1.MatchCondition {
 	annotations := []string{v1.AnnotationReconcileMode, v1.AnnotationDeletionGracePeriod, v1.AnnotationMoved, pkgv1.AnnotationResponseTTL}
 	const keyChanged = "object.metadata.?%[1]s[?%[2]q] != oldObject.metadata.?%[1]s[?%[2]q]"
-	changed := []string{fmt.Sprintf(keyChanged, "labels", shard.Label)}
+	changed := make([]string, 0, 1+len(annotations))
+	changed = append(changed, fmt.Sprintf(keyChanged, "labels", shard.Label))
 	for _, key := range annotations {
 		changed = append(changed, fmt.Sprintf(keyChanged, "annotations", key))
 	}

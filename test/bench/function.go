@@ -91,7 +91,7 @@ func slowFunction(callTime time.Duration) functions.Handler {
 	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		slots <- struct{}{}
 		defer func() { <-slots }()
-		time.Sleep(callTime)
+		<-time.After(callTime)
 		return runFunction(req)
 	}
 }

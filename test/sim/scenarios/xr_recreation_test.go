@@ -63,7 +63,7 @@ func TestRevocationFinishesWhileEachRunLosesAResource(t *testing.T) {
 		xr := env.CreateXR(framework.AppKind, "xr", spec)
 		grant := env.Object(scenario.ConfigMapKind, "grant")
 		env.WaitUID(grant)
-		env.Eventually("several runs to lose a resource", func() (bool, string) { return lost.Load() >= 3, fmt.Sprint(lost.Load()) })
+		env.Eventually("several runs to lose a resource", func() (bool, string) { return lost.Load() >= 3, strconv.FormatInt(lost.Load(), 10) })
 
 		env.MergePatch(xr, `{"spec":{"granted":false}}`)
 		env.Eventually("the revocation", env.Gone(grant))

@@ -6,6 +6,7 @@ package scheduling
 import (
 	"bytes"
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -237,7 +238,7 @@ func TestLargeChangeKeepsHalfOfTheCalls(t *testing.T) {
 			o.MergePatch(medium, `{"data":{"note":"%d"}}`, second)
 			for i := range 3 {
 				gadget := o.Object(framework.GadgetKind, fmt.Sprint("database-", (3*second+i)%databases))
-				setReading(o.Env, gadget, fmt.Sprint(second))
+				setReading(o.Env, gadget, strconv.Itoa(second))
 			}
 		})
 	})
