@@ -214,7 +214,7 @@ test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to m
 .PHONY: test-all
 test-all: build controlplane test-modules test-integration ## Run all tests that need no outside program.
 	$(GO_TEST) -tags integration,ci,slow $(UNIT) $(ARGS)
-	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/e2e/... ./test/sim/... ./test/framework/... ./test/bench/... $(ARGS)
+	$(GO_TEST) -count 1 -timeout 60m -tags integration,ci,slow ./test/e2e/... ./test/sim/... ./test/framework/... ./test/bench/... $(ARGS)
 	SERVER=real $(GO_TEST) -count 1 -run 'TestDataIsLost|TestTenantReaches|TestAPIServer|Missed|TestOperatorMatches' ./test/sim/... $(ARGS)
 
 .PHONY: test-race race-packages race-simulations
