@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -142,14 +143,16 @@ func (c *connection) prepare(ctx context.Context, req *pipeline.Request, probe b
 func (c *connection) send(ctx context.Context, req *pipeline.Request, permit *permit, start time.Time) (*pipeline.Response, *callError) {
 	ctx, cancel := context.WithDeadline(ctx, start.Add(c.callTimeout))
 	defer cancel()
-	var resp *pipeline.Response
-	callErr := &callError{code: codes.Canceled} // reported to the limiter if the call is not sent, or panics
-	defer func() { c.limiter.release(permit, callErr) }()
+	result := &callError{code: codes.Canceled} // reported to the limiter if the call is not sent, or panics
+	defer func() { c.limiter.release(permit, result) }()
 	// The connection may have been lost while the call waited for its permit.
 	if lost := c.waitReady(ctx, false); lost != nil {
 		return nil, lost
 	}
-	resp, callErr = c.callWithFallback(ctx, req)
+	resp, callErr := c.callWithFallback(ctx, req)
+	if callErr == nil || !callErr.unreachable {
+		result = callErr
+	}
 	return resp, callErr
 }
 
@@ -189,9 +192,14 @@ func (c *connection) callWithFallback(ctx context.Context, req *pipeline.Request
 func (c *connection) invoke(ctx context.Context, method string, req *pipeline.Request) (*pipeline.Response, *callError) {
 	resp := &pipeline.Response{}
 	trailer := metadata.MD{}
-	err := c.client.Invoke(ctx, method, req, resp, grpc.Trailer(&trailer), grpc.WaitForReady(true))
+	server := peer.Peer{} // gRPC sets it only if the call has found a connection.
+	err := c.client.Invoke(ctx, method, req, resp, grpc.Trailer(&trailer), grpc.Peer(&server), grpc.WaitForReady(true))
 	if err == nil {
 		return resp, nil
+	}
+	// The connection can break before gRPC reports it, so that the call waits in vain for another.
+	if server.Addr == nil && status.Code(err) == codes.DeadlineExceeded {
+		return nil, &callError{code: codes.Unavailable, cause: c.connectError(ctx), unreachable: true}
 	}
 	// The server has the same deadline. Return the same error whichever side times out first.
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < deadlineSlack {
