@@ -79,16 +79,19 @@ func TestOnlyChangedXRsReportABriefOutage(t *testing.T) {
 				o := newOverload(t, tc.shape, 2)
 				settings, readers := o.addReaders(1)
 				edited := o.add("edited", object{})
-				o.grow(tc.xrs, tc.cost)
 				// The second outage outlasts the timeout of a call that would wait for a connection.
 				for _, outage := range []time.Duration{15 * time.Second, 130 * time.Second} {
+					o.grow(tc.xrs, tc.cost) // An outage ends with a function that is not saturated.
 					o.expectBriefOutage(outage, func() {
 						o.MergePatch(edited, `{"spec":{"value":%q}}`, outage)
 						o.MergePatch(settings, `{"data":{"value":%q}}`, outage)
-						if !o.nested { // A claim does not copy that condition.
-							o.WaitSyncError(edited, "unavailable")
-							o.WaitSyncError(readers[0], "unavailable")
+						if o.nested {
+							o.WaitCondition(edited, "Synced", "False", "CompositeFailed")
+							o.WaitCondition(readers[0], "Synced", "Unknown", "CompositeFailed")
+							return
 						}
+						o.WaitSyncError(edited, "unavailable")
+						o.WaitSyncError(readers[0], "unavailable")
 					})
 					o.awaitValue(outage.String(), edited, readers[0])
 				}
