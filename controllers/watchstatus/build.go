@@ -71,11 +71,6 @@ func clusterStatusOf(v snapshot, operator v1alpha1.OperatorInfo) v1alpha1.Depend
 	for _, w := range v.watches {
 		status.Objects += int64(w.Objects)
 	}
-	bytes := 0
-	for _, f := range v.xrds {
-		bytes += f.Stats.Bytes
-	}
-	status.TrackerBytes = int64(roundBytes(bytes))
 	return status
 }
 
@@ -208,14 +203,4 @@ func topN[T any](n int, all []T, compare func(a, b T) int) []T {
 		sorted = append(sorted, all[row])
 	}
 	return sorted
-}
-
-// roundBytes rounds to within 4% or 2 KiB. The tracker's memory estimate changes by a few bytes
-// with every composed resource name, which alone should not cause a status write.
-func roundBytes(bytes int) int {
-	unit := 4 << 10
-	for bytes >= 32*unit {
-		unit *= 2
-	}
-	return (bytes + unit/2) / unit * unit
 }

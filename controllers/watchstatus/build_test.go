@@ -39,7 +39,7 @@ var (
 		XRD: "rooms.example.org", Kind: roomKind, Synced: true, Known: 3, Settled: 3,
 		Conditions: store.ConditionCounts{Synced: 3, Ready: 2, Healthy: 1, Unhealthy: 2},
 		Stats: dependency.Stats{
-			XRs: 2, References: 9, Composed: 4, Required: 5, ByName: 6, ByLabels: 3, Bytes: 5000,
+			XRs: 2, References: 9, Composed: 4, Required: 5, ByName: 6, ByLabels: 3,
 			Kinds: []dependency.KindStats{
 				{GVK: lampKind, References: 2, Dependents: 2},
 				{GVK: doorKind, References: 5, Dependents: 2},
@@ -105,7 +105,7 @@ func TestClusterStatusOf(t *testing.T) {
 		XRD: "houses.example.org", Kind: schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "House"},
 		Synced: true, Known: 1, Settled: 1, Conditions: store.ConditionCounts{Synced: 1, Ready: 1, Healthy: 1},
 		Stats: dependency.Stats{
-			XRs: 1, References: 8, Composed: 8, ByName: 8, Bytes: 4000,
+			XRs: 1, References: 8, Composed: 8, ByName: 8,
 			Kinds: []dependency.KindStats{{GVK: podKind, References: 7, Dependents: 1}, {GVK: roomKind, References: 1, Dependents: 1}},
 		},
 	}
@@ -130,9 +130,8 @@ func TestClusterStatusOf(t *testing.T) {
 			{APIVersion: "example.org/v1", Kind: "Room", State: v1alpha1.WatchActive, Objects: 3, Controllers: 1},
 			{APIVersion: "example.org/v1", Kind: "House", State: v1alpha1.WatchActive, Objects: 1},
 		},
-		Objects:      16,
-		TrackerBytes: 8 << 10, // 9000, rounded
-		Operator:     &operator,
+		Objects:  16,
+		Operator: &operator,
 	}
 	if diff := cmp.Diff(want, clusterStatusOf(snapshotOf(all, houses, rooms), operator)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -314,16 +313,6 @@ func TestObjectsStaySmall(t *testing.T) {
 				}
 			}
 		})
-	}
-}
-
-func TestRoundBytes(t *testing.T) {
-	for bytes, want := range map[int]int{
-		0: 0, 2047: 0, 2048: 4096, 5000: 4096, 100_000: 98_304, 131_071: 131_072, 131_072: 131_072, 135_000: 131_072, 10_000_000: 9_961_472,
-	} {
-		if got := roundBytes(bytes); got != want {
-			t.Errorf("rounded(%d) = %d, want %d", bytes, got, want)
-		}
 	}
 }
 

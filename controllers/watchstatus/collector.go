@@ -24,10 +24,10 @@ var watchStates = []watch.State{
 // Metrics exports the gauges that mirror the statuses. It has series only while a Publisher runs,
 // which is on the leader, so a sum over replicas counts nothing twice.
 type Metrics struct {
-	known, tracked, settled, converged, references, trackerBytes, held *prometheus.Desc
-	synced, ready, healthy, unhealthy, deleting                        *prometheus.Desc
-	waiting, longestWait, longestUnready                               *prometheus.Desc
-	watches, objects, storeObjects, success, interval, shardRunning    *prometheus.Desc
+	known, tracked, settled, converged, references, held            *prometheus.Desc
+	synced, ready, healthy, unhealthy, deleting                     *prometheus.Desc
+	waiting, longestWait, longestUnready                            *prometheus.Desc
+	watches, objects, storeObjects, success, interval, shardRunning *prometheus.Desc
 
 	all    []*prometheus.Desc
 	source atomic.Pointer[collector] // nil unless a Publisher runs
@@ -68,8 +68,6 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			"Whether every known XR has settled since the operator started. Also 0 if an XRD has a CRD but no running controller.", "controller"),
 		references: describe("crosswatch_references",
 			"Number of tracked references, by role.", "controller", "role"),
-		trackerBytes: describe("crosswatch_tracker_bytes",
-			"Estimated memory used by the dependency tracker, in bytes.", "controller"),
 		held: describe("crosswatch_deletions_held",
 			"Number of undesired composed resources whose deletion is held.", "controller"),
 		watches: describe("crosswatch_watches",
@@ -196,7 +194,6 @@ func (m *Metrics) collectController(gauge func(*prometheus.Desc, float64, ...str
 	gauge(m.converged, converged, name)
 	gauge(m.references, float64(f.Stats.Composed), name, "composed")
 	gauge(m.references, float64(f.Stats.Required), name, "required")
-	gauge(m.trackerBytes, float64(f.Stats.Bytes), name)
 	gauge(m.held, float64(f.HeldDeletions), name)
 	gauge(m.waiting, float64(f.Backlog.Waiting), name)
 	gauge(m.longestWait, f.Backlog.LongestWait.Seconds(), name)

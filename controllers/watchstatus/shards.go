@@ -106,7 +106,6 @@ func addCounts(total, other *v1alpha1.DependencyWatchStatusStatus) {
 	total.KindsOmitted += other.KindsOmitted
 	total.SharedWatchesOmitted += other.SharedWatchesOmitted
 	total.Objects += other.Objects
-	total.TrackerBytes += other.TrackerBytes
 }
 
 // addKinds sums by kind. A kind's watch is active only if it is active in every shard that needs it.

@@ -30,33 +30,33 @@ const (
 
 var benchSizes = []int{10_000, 100_000}
 
-// A generation is a set of XRs that shares only namespaces and selectors with other generations.
-type generation int
+// A fleet is a set of XRs that shares only namespaces and selectors with other fleets.
+type fleet int
 
-func (g generation) name(of string, i int) string {
-	return fmt.Sprintf("%s%04d%0*d", of, g, 20-len(of), i)
+func (f fleet) name(of string, i int) string {
+	return fmt.Sprintf("%s%04d%0*d", of, f, 20-len(of), i)
 }
 
-func (g generation) xr(i int) XR {
-	return XR{Namespace: "team-" + strconv.Itoa(i%100), Name: g.name("application-", i)}
+func (f fleet) xr(i int) XR {
+	return XR{Namespace: "team-" + strconv.Itoa(i%100), Name: f.name("application-", i)}
 }
 
-func (g generation) record(i int) ([]Reference, []Requirement) {
-	namespace := g.xr(i).Namespace
+func (f fleet) record(i int) ([]Reference, []Requirement) {
+	namespace := f.xr(i).Namespace
 	composes := make([]Reference, benchComposed)
 	for n := range composes {
-		composes[n] = Reference{GVK: replicas, Namespace: namespace, Name: g.name("replica-", i*benchComposed+n)}
+		composes[n] = Reference{GVK: replicas, Namespace: namespace, Name: f.name("replica-", i*benchComposed+n)}
 	}
 	return composes, []Requirement{
-		{Step: "schedule", Name: "config", Reference: Reference{GVK: secrets, Namespace: namespace, Name: g.name("configuration-", i)}},
+		{Step: "schedule", Name: "config", Reference: Reference{GVK: secrets, Namespace: namespace, Name: f.name("configuration-", i)}},
 		{Step: "schedule", Name: "clusters", Reference: Reference{GVK: clusters, Labels: benchLabels(i % benchSelectors)}},
 	}
 }
 
-func (g generation) track(tracker *Tracker, xrs int) {
+func (f fleet) track(tracker *Tracker, xrs int) {
 	for i := range xrs {
-		composes, requires := g.record(i)
-		tracker.Track(g.xr(i), composes, requires)
+		composes, requires := f.record(i)
+		tracker.Track(f.xr(i), composes, requires)
 	}
 }
 
@@ -71,12 +71,12 @@ func benchObject(pool string) metav1.Object {
 
 func benchTracker(xrs int) *Tracker {
 	tracker := NewTracker()
-	generation(0).track(tracker, xrs)
+	fleet(0).track(tracker, xrs)
 	return tracker
 }
 
-// report runs a benchmark and prints its result.
-func report(b *testing.B, name, unit string, run func(b *testing.B) float64) {
+// report runs a benchmark, and prints and returns its result. That is zero if -bench excludes it.
+func report(b *testing.B, name, unit string, run func(b *testing.B) float64) float64 {
 	var value float64
 	ran := false
 	b.Run(name, func(b *testing.B) {
@@ -86,22 +86,33 @@ func report(b *testing.B, name, unit string, run func(b *testing.B) float64) {
 	if ran {
 		fmt.Printf("figure %s=%.4g %s\n", name, value, unit)
 	}
+	return value
+}
+
+// reportGrowth prints the ratio of the results for the two benchSizes, if both were measured.
+func reportGrowth(name string, bySize []float64) {
+	if !slices.Contains(bySize, 0) {
+		fmt.Printf("figure %s_growth=%.3g x\n", name, bySize[1]/bySize[0])
+	}
 }
 
 func microseconds(b *testing.B) float64 {
 	return float64(b.Elapsed().Nanoseconds()) / float64(b.N) / 1000
 }
 
+// BenchmarkDependents measures one search. Its last figures divide the time in the largest fleet by
+// that in the smallest, for the searches whose results do not depend on the size.
 func BenchmarkDependents(b *testing.B) {
+	took := map[string][]float64{} // by case, for each size
 	for _, xrs := range benchSizes {
 		tracker := benchTracker(xrs)
 		// One XR has a selector of its own, and others share one.
 		const sharing = 1000
 		tracker.Require(XR{Name: "alone"}, Requirement{Reference: Reference{GVK: clusters, Labels: benchLabels(benchSelectors)}})
 		for i := range sharing {
-			tracker.Require(generation(0).xr(i), Requirement{Reference: Reference{GVK: clusters, Labels: map[string]string{"shared": "true"}}})
+			tracker.Require(fleet(0).xr(i), Requirement{Reference: Reference{GVK: clusters, Labels: map[string]string{"shared": "true"}}})
 		}
-		composes, _ := generation(0).record(xrs / 2)
+		composes, _ := fleet(0).record(xrs / 2)
 
 		for _, bc := range []struct {
 			name string
@@ -113,11 +124,11 @@ func BenchmarkDependents(b *testing.B) {
 			{"by_labels_one", Reference{GVK: clusters}, benchObject(strconv.Itoa(benchSelectors)), 1},
 			{"by_labels_thousandth", Reference{GVK: clusters}, benchObject("7"), xrs / benchSelectors},
 			{"by_labels_thousand", Reference{GVK: clusters}, object("", "c", map[string]string{"shared": "true", "a": "1", "b": "2", "c": "3", "d": "4"}), sharing},
-			// Every object of a fleet shares a pair with all selectors, and most
+			// Every object of a fleet shares a label with all selectors, and most
 			// events of a busy kind match none of them.
 			{"by_labels_none", Reference{GVK: clusters}, benchObject("none"), 0},
 		} {
-			report(b, fmt.Sprintf("dependents_%s_%d", bc.name, xrs), "us", func(b *testing.B) float64 {
+			value := report(b, fmt.Sprintf("dependents_%s_%d", bc.name, xrs), "us", func(b *testing.B) float64 {
 				var dst []XR
 				for b.Loop() {
 					dst = tracker.Dependants(dst[:0], bc.kind.GVK, bc.obj)
@@ -127,8 +138,39 @@ func BenchmarkDependents(b *testing.B) {
 				}
 				return microseconds(b)
 			})
+			took[bc.name] = append(took[bc.name], value)
 		}
 	}
+	for _, name := range []string{"by_name", "by_labels_one", "by_labels_thousand", "by_labels_none"} {
+		reportGrowth("dependents_"+name, took[name])
+	}
+}
+
+// BenchmarkSharedReference tracks XRs that all require one object, and forgets them in random order.
+// It measures the time for each XR, which must not depend on their number.
+func BenchmarkSharedReference(b *testing.B) {
+	shared := []Requirement{requires("shared")}
+	took := make([]float64, len(benchSizes))
+	for size, count := range benchSizes {
+		xrs := make([]XR, count)
+		for i := range xrs {
+			xrs[i] = fleet(0).xr(i)
+		}
+		order := rand.Perm(count)
+		took[size] = report(b, fmt.Sprintf("track_and_forget_shared_%d", count), "us/XR", func(b *testing.B) float64 {
+			for b.Loop() {
+				tracker := NewTracker()
+				for _, xr := range xrs {
+					tracker.Track(xr, nil, shared)
+				}
+				for _, i := range order {
+					tracker.Forget(xrs[i])
+				}
+			}
+			return microseconds(b) / float64(count)
+		})
+	}
+	reportGrowth("track_and_forget_shared", took)
 }
 
 // tracked are the arguments of a Track.
@@ -142,11 +184,11 @@ type tracked struct {
 // resource replaced.
 func benchChanges(xrs, sample int) (unchanged, changed []tracked) {
 	for _, i := range rand.Perm(xrs)[:sample] {
-		t := tracked{xr: generation(0).xr(i)}
-		t.composes, t.requires = generation(0).record(i)
+		t := tracked{xr: fleet(0).xr(i)}
+		t.composes, t.requires = fleet(0).record(i)
 		unchanged = append(unchanged, t)
 		t.composes = slices.Clone(t.composes)
-		t.composes[benchComposed/2].Name = generation(1).name("replica-", i)
+		t.composes[benchComposed/2].Name = fleet(1).name("replica-", i)
 		changed = append(changed, t)
 	}
 	return unchanged, changed
@@ -257,11 +299,11 @@ func BenchmarkMemory(b *testing.B) {
 				before := heapBytes()
 				tracker := benchTracker(xrs)
 				fresh = heapBytes() - before
-				for g := range generation(churns) {
+				for f := range fleet(churns) {
 					for i := range xrs {
-						composes, requires := (g + 1).record(i)
-						tracker.Track((g + 1).xr(i), composes, requires)
-						tracker.Forget(g.xr(i))
+						composes, requires := (f + 1).record(i)
+						tracker.Track((f + 1).xr(i), composes, requires)
+						tracker.Forget(f.xr(i))
 					}
 				}
 				churned = heapBytes() - before
@@ -279,7 +321,7 @@ func BenchmarkMemory(b *testing.B) {
 func heapBytes() int64 {
 	var stats runtime.MemStats
 	runtime.GC()
-	runtime.GC() // sync.Pool items are freed only in the second cycle
+	runtime.GC() // The pools of package fmt are freed only in the second cycle.
 	runtime.ReadMemStats(&stats)
 	return int64(stats.HeapAlloc)
 }

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"sync"
 	"testing"
-	"time"
 )
 
 // As in production, each XR has one writer and there are many readers.
@@ -134,7 +133,7 @@ func holdsAll(tracker *Tracker) bool {
 		len(tracker.Dependants(nil, replicas, object("a", "x", nil))) == 1
 }
 
-// A batched search must find an XR that switches between references to the same object.
+// A search must find an XR that switches between references to the same object.
 func TestDependentsDuringReferenceChanges(t *testing.T) {
 	const xrs = 20
 	variants := [][]Reference{
@@ -146,7 +145,6 @@ func TestDependentsDuringReferenceChanges(t *testing.T) {
 	}
 	obj := object("", "c", map[string]string{"p": "1", "q": "1"})
 	tracker := NewTracker()
-	tracker.batch = 2
 	for i := range xrs {
 		tracker.Track(XR{Name: strconv.Itoa(i)}, variants[0], nil)
 	}
@@ -164,40 +162,6 @@ func TestDependentsDuringReferenceChanges(t *testing.T) {
 	}, func(round int) {
 		tracker.Track(XR{Name: strconv.Itoa(round % xrs)}, variants[round/xrs%len(variants)], nil)
 	}, func(round int) {
-		// Change the last records, which are never in the first batch.
 		tracker.Track(XR{Name: strconv.Itoa(xrs - 1 - round%2)}, variants[round%len(variants)], nil)
 	})
-}
-
-// Event lookups and reconciles with unchanged dependencies need only the read lock.
-func TestFastPathsTakeOnlyReadLock(t *testing.T) {
-	tracker := NewTracker()
-	composes, requires := generation(0).record(7)
-	xr := generation(0).xr(7)
-	tracker.Track(xr, composes, requires)
-
-	tracker.mu.RLock()
-	defer tracker.mu.RUnlock()
-	for what, run := range map[string]func(){
-		"Track":            func() { tracker.Track(xr, composes, requires) },
-		"Depend":           func() { tracker.Depend(xr, composes[3]) },
-		"Require":          func() { tracker.Require(xr, requires[1]) },
-		"Requirements":     func() { tracker.Requirements(xr, "schedule") },
-		"Dependants":       func() { tracker.Dependants(nil, clusters, benchObject("7")) },
-		"DependentsOfKind": func() { tracker.DependentsOfKind(nil, clusters) },
-		"HasKind":          func() { tracker.HasKind(clusters) },
-		"GVKs":             func() { tracker.GVKs() },
-		"Stats":            func() { tracker.Stats() },
-	} {
-		done := make(chan struct{})
-		go func() {
-			defer close(done)
-			run()
-		}()
-		select {
-		case <-done:
-		case <-time.After(time.Minute):
-			t.Fatalf("%s waits for a reader", what)
-		}
-	}
 }

@@ -3,186 +3,178 @@
 
 package dependency
 
-// An index maps kinds, names and labels to the records that reference them. Tracker.mu guards it.
-type index struct {
-	names   stringTable // object, namespace, step and requirement names
-	labels  stringTable // keys, values and selectors; small, and searched on every event
-	kinds   kinds
-	entries entries
-	pairs   pairs
-	counts  counts
-	scratch []kindID // buffer for kindsOf
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
+
+// An index has a kindIndex for each kind with a live reference.
+type index map[schema.GroupVersionKind]*kindIndex
+
+// A kindIndex holds the references to one kind.
+type kindIndex struct {
+	gvk     schema.GroupVersionKind
+	entries map[entryKey]*entry
+	// byLabel has each selector with labels under exactly one of them, and has no empty list.
+	byLabel map[labelKey][]*entry
+
+	// These fields count the links to the entries; see countLink.
+	linksByRecord map[*record]int // has no zeros, so its keys are the kind's dependents
+	linksByRole   [roles]int
+	selectorLinks int
 }
 
-func newIndex() index {
-	return index{
-		names:   newStringTable(),
-		labels:  newStringTable(),
-		kinds:   newKinds(),
-		entries: newEntries(),
-		pairs:   newPairs(),
-	}
+// An entry is one distinct reference, shared by all records that have it.
+type entry struct {
+	kind    *kindIndex
+	key     entryKey
+	labels  map[string]string // nil unless key.labels is set
+	holders [roles][]*record  // unordered; see link
 }
 
-// intern returns the reference's entry, creating it if needed. The caller must link a new entry to
-// a record before releasing the lock.
-func (x *index) intern(ref *Reference) entryID {
-	key := x.acquireKey(ref)
-	if id := x.entries.find(key); id != 0 {
-		x.releaseKey(key) // the entry already holds the key
-		return id
-	}
-	id := x.entries.add(key)
-	x.kinds.addEntry(key.kind, key.term)
-	if !key.term.byName() {
-		x.addSelector(id, key)
-	}
-	return id
+// An entryKey identifies a reference within its kind. A selector has no name, and a reference with a
+// name has no labels.
+type entryKey struct {
+	namespace, name string
+	labels          string // the result of canonical
 }
 
-// remove deletes an entry without holders and releases its key.
-func (x *index) remove(id entryID) {
-	key := x.entries.at(id).key
-	if !key.term.byName() {
-		x.removeSelector(id)
-	}
-	x.kinds.removeEntry(key.kind, key.term)
-	x.entries.remove(id)
-	x.releaseKey(key)
+// A labelKey is a label of the selectors with one namespace, which may be empty.
+type labelKey struct {
+	namespace, key, value string
 }
 
-// acquireKey interns the reference's kind and strings and increments their reference counts.
-func (x *index) acquireKey(ref *Reference) entryKey {
-	key := entryKey{kind: x.kinds.acquire(ref.GVK), namespace: x.names.acquire(ref.Namespace)}
+func keyOf(ref Reference) entryKey {
 	if ref.Name != "" {
-		key.term = term(x.names.acquire(ref.Name))
-	} else {
-		key.term = term(x.labels.acquire(string(selectorOf(ref.Labels)))) | bySelector
+		return entryKey{namespace: ref.Namespace, name: ref.Name}
 	}
-	return key
+	return entryKey{namespace: ref.Namespace, labels: canonical(ref.Labels)}
 }
 
-func (x *index) releaseKey(key entryKey) {
-	x.kinds.release(key.kind)
-	x.names.release(key.namespace)
-	if key.term.byName() {
-		x.names.release(key.term.text())
-	} else {
-		x.labels.release(key.term.text())
+// find returns the reference's entry, or nil.
+func (x index) find(ref Reference) *entry {
+	kind := x[ref.GVK]
+	if kind == nil {
+		return nil
+	}
+	return kind.entries[keyOf(ref)]
+}
+
+// findOrAdd returns the reference's entry. The caller must give a new entry a holder.
+func (x index) findOrAdd(ref Reference) *entry {
+	if e := x.find(ref); e != nil {
+		return e
+	}
+	kind := x[ref.GVK]
+	if kind == nil {
+		kind = &kindIndex{gvk: ref.GVK, entries: map[entryKey]*entry{}, byLabel: map[labelKey][]*entry{}, linksByRecord: map[*record]int{}}
+		x[ref.GVK] = kind
+	}
+	e := &entry{kind: kind, key: keyOf(ref)}
+	kind.entries[e.key] = e
+	if e.key.labels != "" {
+		e.labels = maps.Clone(ref.Labels)
+		kind.addSelector(e)
+	}
+	return e
+}
+
+// remove deletes an entry that has no holders.
+func (x index) remove(e *entry) {
+	kind := e.kind
+	kind.removeSelector(e)
+	delete(kind.entries, e.key)
+	if len(kind.entries) == 0 {
+		delete(x, kind.gvk)
 	}
 }
 
-// find returns the entry of the reference, or zero.
-func (x *index) find(ref *Reference) entryID {
-	kind := x.kinds.find(ref.GVK)
-	if kind == 0 {
-		return 0
-	}
-	namespace, ok := x.names.find(ref.Namespace)
-	if !ok {
-		return 0
-	}
-	if ref.Name != "" {
-		name, ok := x.names.find(ref.Name)
-		if !ok {
-			return 0
+// addSelector indexes a selector under its label with the shortest list. Otherwise each object with
+// a common label, such as fleet=main, would be checked against all selectors that have that label.
+func (k *kindIndex) addSelector(e *entry) {
+	rarest := slices.MinFunc(e.labelKeys(), func(a, b labelKey) int {
+		return cmp.Compare(len(k.byLabel[a]), len(k.byLabel[b]))
+	})
+	k.byLabel[rarest] = append(k.byLabel[rarest], e)
+}
+
+// removeSelector tries each of the entry's labels, if it has any.
+func (k *kindIndex) removeSelector(e *entry) {
+	for _, label := range e.labelKeys() {
+		k.byLabel[label] = slices.DeleteFunc(k.byLabel[label], func(other *entry) bool { return other == e })
+		if len(k.byLabel[label]) == 0 {
+			delete(k.byLabel, label)
 		}
-		return x.entries.find(entryKey{kind, namespace, term(name)})
 	}
-	s, ok := x.labels.find(string(selectorOf(ref.Labels)))
-	if !ok {
-		return 0
-	}
-	return x.entries.find(entryKey{kind, namespace, term(s) | bySelector})
 }
 
-// addSelector indexes a selector entry under the label that has the fewest entries, breaking ties
-// by key. This minimizes the selectors evaluated for each event.
-func (x *index) addSelector(id entryID, key entryKey) {
-	var best struct{ key, value string }
-	fewest := -1
-	for k, v := range x.selector(key).pairs {
-		if n := x.selectorCount(key.kind, key.namespace, k, v); fewest < 0 || n < fewest {
-			best.key = k
-			best.value = v
-			fewest = n
+// countLink counts a link that was added (+1) or removed (-1).
+func (k *kindIndex) countLink(rec *record, u use, delta int) {
+	k.linksByRole[u.role] += delta
+	if u.entry.key.name == "" {
+		k.selectorLinks += delta
+	}
+	k.linksByRecord[rec] += delta
+	if k.linksByRecord[rec] == 0 {
+		delete(k.linksByRecord, rec)
+	}
+}
+
+// matching returns the entries that match the object.
+func (k *kindIndex) matching(obj Object) []*entry {
+	var matches []*entry
+	namespace := obj.GetNamespace()
+	if named := k.entries[entryKey{namespace: namespace, name: obj.GetName()}]; named != nil {
+		matches = append(matches, named)
+	}
+	if k.selectorLinks == 0 {
+		return matches // GetLabels may copy the map.
+	}
+	labels := obj.GetLabels()
+	matches = append(matches, k.matchingSelectors("", labels)...)
+	if namespace != "" {
+		matches = append(matches, k.matchingSelectors(namespace, labels)...)
+	}
+	return matches
+}
+
+// matchingSelectors returns the selectors with exactly this namespace that match an object's labels.
+func (k *kindIndex) matchingSelectors(namespace string, labels map[string]string) []*entry {
+	var matches []*entry
+	if everything := k.entries[entryKey{namespace: namespace}]; everything != nil {
+		matches = append(matches, everything)
+	}
+	for key, value := range labels {
+		for _, candidate := range k.byLabel[labelKey{namespace, key, value}] {
+			if hasAll(labels, candidate.labels) {
+				matches = append(matches, candidate)
+			}
 		}
 	}
-	if fewest < 0 {
-		return // empty selectors are looked up directly
-	}
-	pair := pairKey{key.kind, key.namespace, x.labels.acquire(best.key), x.labels.acquire(best.value)}
-	if !x.pairs.addSelector(id, pair) {
-		x.releasePair(pair)
-	}
+	return matches
 }
 
-func (x *index) selectorCount(kind kindID, namespace stringID, key, value string) int {
-	if id := x.pair(kind, namespace, key, value); id != 0 {
-		return x.pairs.count(id)
+func hasAll(labels, wanted map[string]string) bool {
+	for key, want := range wanted {
+		if value, ok := labels[key]; !ok || value != want {
+			return false
+		}
 	}
-	return 0
+	return true
 }
 
-func (x *index) removeSelector(id entryID) {
-	if pair, gone := x.pairs.removeSelector(id); gone {
-		x.releasePair(pair)
+// labelKeys returns the keys under which the entry can be indexed, in order.
+func (e *entry) labelKeys() []labelKey {
+	keys := make([]labelKey, 0, len(e.labels))
+	for _, key := range slices.Sorted(maps.Keys(e.labels)) {
+		keys = append(keys, labelKey{e.key.namespace, key, e.labels[key]})
 	}
+	return keys
 }
 
-func (x *index) releasePair(p pairKey) {
-	x.labels.release(p.key)
-	x.labels.release(p.value)
-}
-
-// pair returns the label's ID, or zero if no selector is indexed under it.
-func (x *index) pair(kind kindID, namespace stringID, key, value string) pairID {
-	k, ok := x.labels.find(key)
-	if !ok {
-		return 0
-	}
-	v, ok := x.labels.find(value)
-	if !ok {
-		return 0
-	}
-	return x.pairs.find(pairKey{kind, namespace, k, v})
-}
-
-func (x *index) selector(key entryKey) selector {
-	return selector(x.labels.get(key.term.text()))
-}
-
-// reference converts an entry back to a Reference.
-func (x *index) reference(id entryID) Reference {
-	key := x.entries.at(id).key
-	ref := Reference{GVK: x.kinds.at(key.kind).gvk, Namespace: x.names.get(key.namespace)}
-	if key.term.byName() {
-		ref.Name = x.names.get(key.term.text())
-	} else {
-		ref.Labels = x.selector(key).labels()
-	}
-	return ref
-}
-
-// equals reports whether the entry represents the reference.
-func (x *index) equals(id entryID, ref *Reference) bool {
-	key := x.entries.at(id).key
-	if key.term.byName() != (ref.Name != "") || x.names.get(key.namespace) != ref.Namespace || x.kinds.at(key.kind).gvk != ref.GVK {
-		return false
-	}
-	if key.term.byName() {
-		return x.names.get(key.term.text()) == ref.Name
-	}
-	return x.selector(key).equals(ref.Labels)
-}
-
-// acquireNamespace returns the interned copy of an XR's namespace.
-func (x *index) acquireNamespace(namespace string) string {
-	return x.names.get(x.names.acquire(namespace))
-}
-
-func (x *index) releaseNamespace(namespace string) {
-	if id, ok := x.names.find(namespace); ok {
-		x.names.release(id)
-	}
+func (e *entry) reference() Reference {
+	return Reference{GVK: e.kind.gvk, Namespace: e.key.namespace, Name: e.key.name, Labels: maps.Clone(e.labels)}
 }

@@ -3,87 +3,75 @@
 
 package dependency
 
-import "slices"
-
-// A role distinguishes composed from required references.
-type role uint8
+// A role tells whether an XR composes or requires a reference.
+type role int
 
 const (
 	composed role = iota
 	required
-	roles
+	roles // the number of roles
 )
 
-// A use packs an entry ID and a role. It is linked to a record once, even if the record lists it
-// several times.
-type use uint32
-
-func useOf(e entryID, as role) use { return use(e)<<1 | use(as) }
-func (u use) entry() entryID       { return entryID(u >> 1) }
-func (u use) role() role           { return role(u & 1) }
-
-// link indexes a use that is new to the record.
-func (x *index) link(rec recordID, u use) {
-	x.count(u, 1)
-	kind := x.entries.at(u.entry()).key.kind
-	x.kinds.addDependent(kind, rec)
-	x.entries.acquire(u.entry(), rec)
+// A use is an entry in one role.
+type use struct {
+	entry *entry
+	role  role
 }
 
-func (x *index) count(u use, n int) {
-	key := x.entries.at(u.entry()).key
-	x.counts.add(key, u.role(), n)
-	x.kinds.count(key.kind, n)
+// A link ties a record to one list of holders. For each use u in rec.links,
+//
+//	u.entry.holders[u.role][rec.links[u].position] == rec
+//
+// The position lets a record leave a long list without searching it. A map of holders would do the
+// same, but most entries have one holder, and even the smallest map takes about 200 bytes.
+type link struct {
+	count    int // the elements of the record's generations that have the use; at least 1
+	position int
 }
 
-// relink updates the index after a record's uses changed. Uses in both lists stay linked
-// throughout. Both lists must be sorted and deduplicated.
-func (x *index) relink(rec recordID, before, after []use) {
-	for _, u := range after {
-		if !has(before, u) {
-			x.link(rec, u)
-		}
+// acquire counts one more occurrence of the reference in the record's generations, and returns its
+// entry. The first occurrence makes the record a holder.
+func (x index) acquire(rec *record, ref Reference, as role) *entry {
+	u := use{x.findOrAdd(ref), as}
+	if rec.links[u] == nil {
+		addHolder(rec, u)
 	}
-	for _, u := range before {
-		if !has(after, u) {
-			x.count(u, -1)
-		}
-	}
-	x.unlink(rec, before, after)
+	rec.links[u].count++
+	return u.entry
 }
 
-// unlink removes the record from the entries and kinds that it no longer uses, and deletes entries
-// left without holders.
-func (x *index) unlink(rec recordID, before, after []use) {
-	kinds := x.kindsOf(after)
-	last := entryID(0)
-	for _, u := range before {
-		e := u.entry()
-		if e == last || has(after, useOf(e, composed)) || has(after, useOf(e, required)) {
-			continue
-		}
-		last = e
-		if kind := x.entries.at(e).key.kind; !has(kinds, kind) {
-			x.kinds.removeDependent(kind, rec)
-		}
-		if !x.entries.release(e, rec) {
-			x.remove(e)
-		}
+// release undoes one acquire. The last occurrence removes the record from the holders, and the last
+// holder removes the entry from the index.
+func (x index) release(rec *record, u use) {
+	rec.links[u].count--
+	if rec.links[u].count > 0 {
+		return
+	}
+	removeHolder(rec, u)
+	if len(u.entry.holders[composed]) == 0 && len(u.entry.holders[required]) == 0 {
+		x.remove(u.entry)
 	}
 }
 
-// kindsOf returns the sorted kinds of the uses. The result is valid until the next call.
-func (x *index) kindsOf(uses []use) []kindID {
-	kinds := x.scratch[:0]
-	for _, u := range uses {
-		kinds = append(kinds, x.entries.at(u.entry()).key.kind)
-	}
-	slices.Sort(kinds)
-	x.scratch = kinds
-	return kinds
+func addHolder(rec *record, u use) {
+	holders := u.entry.holders[u.role]
+	rec.links[u] = &link{position: len(holders)}
+	u.entry.holders[u.role] = append(holders, rec)
+	u.entry.kind.countLink(rec, u, +1)
 }
 
-func has[T ~uint32](sorted []T, one T) bool {
-	_, ok := slices.BinarySearch(sorted, one)
-	return ok
+// removeHolder fills the record's position with the last holder, which may be the record itself.
+func removeHolder(rec *record, u use) {
+	holders := u.entry.holders[u.role]
+	position := rec.links[u].position
+	last := len(holders) - 1
+
+	moved := holders[last]
+	holders[position] = moved
+	moved.links[u].position = position
+
+	holders[last] = nil // lets the garbage collector free the record
+	u.entry.holders[u.role] = holders[:last]
+	delete(rec.links, u)
+	u.entry.kind.countLink(rec, u, -1)
 }

@@ -19,6 +19,13 @@ type model struct {
 	rows []row
 }
 
+// The generations of a record.
+const (
+	succeeded = iota
+	failed
+	current
+)
+
 // A row is one dependency recorded by one reconcile.
 type row struct {
 	xr   XR
@@ -230,10 +237,6 @@ func normalize(r Requirement) Requirement {
 		r.Reference.Labels = nil
 	}
 	return r
-}
-
-func compareXRs(a, b XR) int {
-	return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
 }
 
 func matches(r Reference, obj metav1.Object) bool {

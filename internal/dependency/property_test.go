@@ -109,7 +109,6 @@ type harness struct {
 
 func newHarness(t fataler, from source) harness {
 	p := harness{fataler: t, tracker: NewTracker(), spec: &model{}}
-	p.tracker.batch = 1 + from.upTo(5)
 	for range 2 + from.upTo(15) {
 		p.common = append(p.common, anyRequirement(from))
 	}
@@ -219,18 +218,18 @@ func sortedStrings(refs []Reference) []string {
 
 func (h harness) dependents(from source) {
 	gvk, obj := oneOf(from, someKinds), anyObject(from)
-	assertEqual(h, "Dependants", h.spec.Dependants(gvk, obj), sorted(h.tracker.Dependants(nil, gvk, obj)))
+	assertEqual(h, "Dependants", h.spec.Dependants(gvk, obj), h.tracker.Dependants(nil, gvk, obj))
 }
 
 func (h harness) dependentsOfKind(from source) {
 	gvk := oneOf(from, someKinds)
-	assertEqual(h, "DependentsOfKind", h.spec.DependentsOfKind(gvk), sorted(h.tracker.DependentsOfKind(nil, gvk)))
+	assertEqual(h, "DependentsOfKind", h.spec.DependentsOfKind(gvk), h.tracker.DependentsOfKind(nil, gvk))
 }
 
 func (h harness) holding(from source) {
 	ref := h.reference(from)
-	assertEqual(h, "Composing", h.spec.Holding(ref, composed), append([]XR{}, sorted(h.tracker.Composing(nil, ref))...))
-	assertEqual(h, "Requiring", h.spec.Holding(ref, required), append([]XR{}, sorted(h.tracker.Requiring(nil, ref))...))
+	assertEqual(h, "Composing", h.spec.Holding(ref, composed), append([]XR{}, h.tracker.Composing(nil, ref)...))
+	assertEqual(h, "Requiring", h.spec.Holding(ref, required), append([]XR{}, h.tracker.Requiring(nil, ref)...))
 }
 
 func (h harness) referencesIn(from source) {
@@ -248,8 +247,8 @@ func (h harness) gvks(source) {
 }
 
 func (h harness) stats(source) {
-	assertEqual(h, "Stats", h.spec.Stats(), countsOf(h.tracker))
-	assertCounters(h, h.tracker)
+	assertEqual(h, "Stats", h.spec.Stats(), h.tracker.Stats())
+	assertConsistent(h, h.tracker)
 }
 
 // end compares all queries, forgets every XR and checks for leaks.
@@ -264,17 +263,13 @@ func (h harness) end() {
 	}
 	for _, gvk := range someKinds {
 		for obj := range someObjects {
-			assertEqual(h, "Dependants", h.spec.Dependants(gvk, obj), sorted(h.tracker.Dependants(nil, gvk, obj)))
+			assertEqual(h, "Dependants", h.spec.Dependants(gvk, obj), h.tracker.Dependants(nil, gvk, obj))
 		}
 	}
 
-	last := XR{Name: "the last one"} // prevents the reset that would hide leaks
-	h.tracker.Track(last, nil, nil)
 	for _, xr := range someXRs {
 		h.tracker.Forget(xr)
 	}
-	assertOnlyRecords(h, h.tracker, 1)
-	h.tracker.Forget(last)
 	assertEmpty(h, h.tracker)
 }
 
@@ -292,10 +287,10 @@ func TestTrackerAgreesWithModel(t *testing.T) {
 	}
 }
 
-// FuzzTrackerAgreesWithModel consumes one byte per choice: the batch size, the common requirements,
-// then operations and their arguments.
+// FuzzTrackerAgreesWithModel consumes one byte per choice: the common requirements, then
+// operations and their arguments.
 func FuzzTrackerAgreesWithModel(f *testing.F) {
-	f.Add([]byte{0, 0, 1, 0, 1, 2, 0, 0, 0, 3, 7, 0, 1, 2, 3})
+	f.Add([]byte{0, 1, 0, 1, 2, 0, 0, 0, 3, 7, 0, 1, 2, 3})
 	f.Fuzz(func(t *testing.T, choices []byte) {
 		from := &bytes{choices}
 		p := newHarness(t, from)
@@ -304,14 +299,6 @@ func FuzzTrackerAgreesWithModel(f *testing.F) {
 		}
 		p.end()
 	})
-}
-
-// countsOf returns the tracker's Stats in a fixed order, without the estimate.
-func countsOf(tracker *Tracker) Stats {
-	s := tracker.Stats()
-	s.Bytes = 0
-	slices.SortFunc(s.Kinds, func(a, b KindStats) int { return CompareGVKs(a.GVK, b.GVK) })
-	return s
 }
 
 // someObjects yields an object of each namespace, name and labels there are.
@@ -325,11 +312,6 @@ func someObjects(yield func(metav1.Object) bool) {
 			}
 		}
 	}
-}
-
-func sorted(xrs []XR) []XR {
-	slices.SortFunc(xrs, compareXRs)
-	return xrs
 }
 
 // fataler is what *testing.T and *rapid.T have in common here.
@@ -351,67 +333,29 @@ func assertEqual(t fataler, what string, want, got any) {
 func assertEmpty(t fataler, tracker *Tracker) {
 	t.Helper()
 	assertEqual(t, "GVKs", []schema.GroupVersionKind(nil), tracker.GVKs())
-	assertEqual(t, "counts", Stats{}, countsOf(tracker))
-	assertEqual(t, "bytes", NewTracker().Stats().Bytes, tracker.Stats().Bytes)
-	assertOnlyRecords(t, tracker, 0)
+	assertEqual(t, "Stats", Stats{}, tracker.Stats())
 }
 
-// assertOnlyRecords checks every table for leaked rows.
-func assertOnlyRecords(t fataler, tracker *Tracker, records int) {
+// assertConsistent checks that each link knows its position, and that the index holds nothing for
+// references that are no longer live. No search would reveal such a leak.
+func assertConsistent(t fataler, tracker *Tracker) {
 	t.Helper()
-	x := &tracker.index
-	for what, size := range map[string]int{
-		"names":      x.names.table.size,
-		"labels":     x.labels.table.size,
-		"kinds":      x.kinds.table.size,
-		"live kinds": len(x.kinds.stats),
-		"entries":    x.entries.table.size,
-		"holders":    x.entries.holders.inSets,
-		"dependents": x.kinds.dependents.inSets,
-		"in pairs":   x.pairs.selectors.inSets,
-		"pairs":      x.pairs.table.size,
-		"filed":      len(x.pairs.byEntry),
-	} {
-		assertEqual(t, what, 0, size)
-	}
-	assertEqual(t, "records", records, tracker.records.table.size)
-	assertCounters(t, tracker)
-}
-
-// assertCounters recomputes the incrementally maintained counters and compares them.
-func assertCounters(t fataler, tracker *Tracker) {
-	t.Helper()
-	tally := func(stringTable *stringTable) (bytes int) {
-		for id := range stringTable.table.rows.len {
-			bytes += allocated(len(stringTable.get(stringID(id))))
+	live := map[*entry]bool{}
+	for _, rec := range tracker.records {
+		for u, l := range rec.links {
+			live[u.entry] = true
+			assertEqual(t, "the holder at a link's position", rec.xr, u.entry.holders[u.role][l.position].xr)
 		}
-		return bytes
 	}
-	x := &tracker.index
-	assertEqual(t, "bytes of names", tally(&x.names), x.names.bytes)
-	assertEqual(t, "bytes of labels", tally(&x.labels), x.labels.bytes)
-
-	bytes := 0
-	for id := range tracker.records.table.rows.len {
-		rec := tracker.records.at(recordID(id))
-		bytes += allocated(len(rec.xr.Name)) + rec.bytes()
+	for _, kind := range tracker.index {
+		for _, e := range kind.entries {
+			assertEqual(t, "an entry is live", true, live[e])
+		}
+		for _, selectors := range kind.byLabel {
+			assertEqual(t, "a label has selectors", true, len(selectors) > 0)
+			for _, e := range selectors {
+				assertEqual(t, "an indexed selector is live", true, live[e])
+			}
+		}
 	}
-	assertEqual(t, "bytes of records", bytes, tracker.records.bytes)
-
-	bytes = 0
-	for id := range x.kinds.table.rows.len {
-		bytes += gvkBytes(x.kinds.at(kindID(id)).gvk)
-	}
-	assertEqual(t, "bytes of kinds", bytes, x.kinds.bytes)
-
-	assertEqual(t, "holders", numbersIn(&x.entries.holders), x.entries.holders.inSets)
-	assertEqual(t, "dependents", numbersIn(&x.kinds.dependents), x.kinds.dependents.inSets)
-	assertEqual(t, "in pairs", numbersIn(&x.pairs.selectors), x.pairs.selectors.inSets)
-}
-
-func numbersIn[N ~uint32](g *groups[N]) (n int) {
-	for which := range g.sets.len {
-		n += g.sets.at(which).len()
-	}
-	return n
 }

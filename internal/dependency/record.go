@@ -4,152 +4,128 @@
 package dependency
 
 import (
-	"hash/maphash"
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
-)
 
-// A recordID identifies a record. Zero means none.
-type recordID uint32
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
 
 // A record holds the dependencies of one XR.
 type record struct {
-	xr        XR
-	succeeded depList // from the last successful reconcile
+	xr XR
 
-	// pending holds dependencies recorded since then. It is nil for most XRs.
-	pending *pending
+	succeeded generation // from the last successful reconcile
+	failed    generation // from the last reconcile that ended, if it failed
+	current   generation // from the reconcile in progress
+
+	// links has a key for each use that is in any generation.
+	links map[use]*link
 }
 
-type pending struct {
-	failed  depList // from the last reconcile, if it failed
-	current depList // from the reconcile in progress
+// generations returns the record's generations, oldest first.
+func (r *record) generations() []generation {
+	return []generation{r.succeeded, r.failed, r.current}
 }
 
-// A depList holds the dependencies of one reconcile in recording order. It may contain duplicates.
-type depList struct {
-	composed []entryID
-	required []requirement
+// A generation holds the dependencies of one reconcile, in the order in which they were recorded.
+// Each element was acquired from the index once, and must be released once.
+type generation struct {
+	composed []*entry
+	required []storedRequirement
 }
 
-// A requirement is an interned, comparable Requirement.
-type requirement struct {
-	origin
-	entry entryID
+// uses returns one use for each element.
+func (g generation) uses() []use {
+	uses := make([]use, 0, len(g.composed)+len(g.required))
+	for _, e := range g.composed {
+		uses = append(uses, use{e, composed})
+	}
+	for _, r := range g.required {
+		uses = append(uses, use{r.entry, required})
+	}
+	return uses
 }
 
-// An origin holds the fields of a requirement other than its reference.
-type origin struct {
-	step, name stringID
-	subject    kindID
+// A storedRequirement is a Requirement with an entry in place of its Reference, which makes it
+// comparable.
+type storedRequirement struct {
+	step, name string
 	from       Source
+	subject    schema.GroupVersionKind
+	entry      *entry
 }
 
-// sameName reports whether both have the same step, source and name, in which case only the later
-// one is seeded.
-func (o origin) sameName(b origin) bool {
-	return o.name == b.name && o.step == b.step && o.from == b.from
+func storeRequirement(r Requirement, e *entry) storedRequirement {
+	return storedRequirement{step: r.Step, name: r.Name, from: r.From, subject: r.Subject, entry: e}
 }
 
-// Indexes into the result of record.lists.
-const (
-	succeeded = iota
-	failed
-	current
-)
+// References returns the XR's live references: oldest generation first, and in each the composed
+// ones first. A reference appears once for each of its roles.
+func (t *Tracker) References(xr XR) []Reference {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
 
-// lists returns the record's dependency lists from oldest to newest.
-func (r *record) lists() [3]depList {
-	lists := [3]depList{r.succeeded}
-	if r.pending != nil {
-		lists[failed] = r.pending.failed
-		lists[current] = r.pending.current
-	}
-	return lists
-}
-
-// current returns the mutable list of the reconcile in progress.
-func (r *record) current() *depList {
-	if r.pending == nil {
-		r.pending = &pending{}
-	}
-	return &r.pending.current
-}
-
-// appendUses appends the record's uses, sorted and deduplicated.
-func (r *record) appendUses(dst []use) []use {
-	for _, list := range r.lists() {
-		for _, e := range list.composed {
-			dst = append(dst, useOf(e, composed))
-		}
-		for _, q := range list.required {
-			dst = append(dst, useOf(q.entry, required))
+	var refs []Reference
+	seen := map[use]bool{}
+	for _, g := range t.generationsLocked(xr) {
+		for _, u := range g.uses() {
+			if !seen[u] {
+				seen[u] = true
+				refs = append(refs, u.entry.reference())
+			}
 		}
 	}
-	slices.Sort(dst)
-	return slices.Compact(dst)
+	return refs
 }
 
-// has reports whether any of the record's lists contains the use.
-func (r *record) has(u use) bool {
-	for _, list := range r.lists() {
-		if list.has(u) {
-			return true
+// AllRequirements returns the XR's live requirements from all steps and sources, oldest first. The
+// result may contain duplicates.
+func (t *Tracker) AllRequirements(xr XR) []Requirement {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+
+	var all []Requirement
+	for _, g := range t.generationsLocked(xr) {
+		for _, r := range g.required {
+			all = append(all, Requirement{Step: r.step, Name: r.name, From: r.from, Subject: r.subject, Reference: r.entry.reference()})
 		}
 	}
-	return false
+	return all
 }
 
-func (l *depList) has(u use) bool {
-	if u.role() == composed {
-		return slices.Contains(l.composed, u.entry())
+// Requirements returns the step's seeds: the requirements that its next request can include before
+// the function asks for them. They are the latest for each seeded source and name, sorted by source
+// and name. A step with Intermediate requirements has no seeds, because the function needs those
+// again to derive the final ones.
+func (t *Tracker) Requirements(xr XR, step string) []Requirement {
+	type seedKey struct {
+		from Source
+		name string
 	}
-	return slices.ContainsFunc(l.required, func(q requirement) bool { return q.entry == u.entry() })
-}
-
-func (l *depList) empty() bool {
-	return len(l.composed) == 0 && len(l.required) == 0
-}
-
-// records holds the record of each XR.
-type records struct {
-	table table[record]
-	seed  maphash.Seed
-	bytes int // heap usage of XR names and dependency lists
-}
-
-func newRecords() records {
-	seed := maphash.MakeSeed()
-	return records{
-		table: newTable(func(r *record) uint64 { return maphash.Comparable(seed, r.xr) }),
-		seed:  seed,
+	latest := map[seedKey]Requirement{}
+	for _, r := range t.AllRequirements(xr) {
+		if r.Step != step {
+			continue
+		}
+		if r.From == Intermediate {
+			return nil
+		}
+		if r.From.Seeded() {
+			latest[seedKey{r.From, r.Name}] = r
+		}
 	}
+	return slices.SortedFunc(maps.Values(latest), func(a, b Requirement) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), strings.Compare(a.Name, b.Name))
+	})
 }
 
-func (r *records) at(id recordID) *record {
-	return r.table.at(uint32(id))
-}
-
-// find returns the XR's record, or zero.
-func (r *records) find(xr XR) recordID {
-	return recordID(r.table.find(maphash.Comparable(r.seed, xr), func(row *record) bool { return row.xr == xr }))
-}
-
-// add creates an empty record. The namespace must already be interned.
-func (r *records) add(namespace, name string) recordID {
-	r.bytes += allocated(len(name))
-	return recordID(r.table.add(record{xr: XR{Namespace: namespace, Name: strings.Clone(name)}}))
-}
-
-func (r *records) remove(id recordID) {
-	r.bytes -= allocated(len(r.at(id).xr.Name))
-	r.table.remove(uint32(id))
-}
-
-// change mutates a record and updates the memory accounting.
-func (r *records) change(id recordID, mutate func(*record)) {
-	rec := r.at(id)
-	r.bytes -= rec.bytes()
-	mutate(rec)
-	r.bytes += rec.bytes()
+// generationsLocked returns nil if the XR has no record.
+func (t *Tracker) generationsLocked(xr XR) []generation {
+	rec := t.records[xr]
+	if rec == nil {
+		return nil
+	}
+	return rec.generations()
 }

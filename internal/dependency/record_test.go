@@ -323,6 +323,25 @@ func TestDependentsAppends(t *testing.T) {
 		[]XR{other, app, app, app}, tracker.DependentsOfKind(dst, clusters))
 }
 
+func TestReferencesKeepTheirOrder(t *testing.T) {
+	tracker := NewTracker()
+	tracker.Track(app, []Reference{cluster("d"), cluster("b")}, []Requirement{requires("c"), requires("b")})
+	tracker.Depend(app, cluster("a"))
+	tracker.Depend(app, cluster("d"))
+
+	want := []Reference{cluster("d"), cluster("b"), cluster("c"), cluster("b"), cluster("a")}
+	assertEqual(t, "References", want, tracker.References(app))
+}
+
+func TestRepeatedCallsDoNotGrowARecord(t *testing.T) {
+	tracker := NewTracker()
+	for range 3 {
+		tracker.Depend(app, cluster("a"))
+		tracker.Require(app, requires("b"))
+	}
+	assertEqual(t, "dependencies", 2, len(tracker.records[app].current.uses()))
+}
+
 func TestArgumentsAreCopied(t *testing.T) {
 	labels := map[string]string{"ready": "true"}
 	byLabels := Reference{GVK: clusters, Labels: labels}
@@ -347,7 +366,7 @@ func TestArgumentsAreCopied(t *testing.T) {
 	got[0].Reference.Labels["ready"] = "changed"
 	assertEqual(t, "requirements after their reader changed them", want, tracker.Requirements(app, "one"))
 	assertEqual(t, "dependents by label", []XR{app, other},
-		sorted(tracker.Dependants(nil, clusters, object("", "x", map[string]string{"ready": "true"}))))
+		tracker.Dependants(nil, clusters, object("", "x", map[string]string{"ready": "true"})))
 	assertEqual(t, "dependents by name", []XR{app}, tracker.Dependants(nil, clusters, object("", "a", nil)))
 	assertEqual(t, "dependents of an unreferenced object", 0, len(tracker.Dependants(nil, clusters, object("", "b", nil))))
 
@@ -372,5 +391,5 @@ func TestStats(t *testing.T) {
 			{GVK: clusters, References: 2, Dependents: 1},
 			{GVK: replicas, References: 3, Dependents: 2},
 		},
-	}, countsOf(tracker))
+	}, tracker.Stats())
 }

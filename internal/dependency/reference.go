@@ -27,12 +27,6 @@ type Reference struct {
 	Labels map[string]string
 }
 
-// A ResolvedReference is a Reference with the API resource that serves its kind.
-type ResolvedReference struct {
-	Reference
-	Resource schema.GroupVersionResource
-}
-
 // String describes the reference for errors and logs. It is the same for equal
 // references.
 func (r Reference) String() string {

@@ -4,8 +4,7 @@
 package dependency
 
 import (
-	"cmp"
-	"strings"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
@@ -24,10 +23,7 @@ type Stats struct {
 	// ByLabels includes the references that match everything of a kind.
 	ByLabels int
 
-	// Bytes is the estimated heap usage.
-	Bytes int
-
-	// Kinds that are referred to, in no particular order.
+	// Kinds that are referred to, sorted by CompareGVKs.
 	Kinds []KindStats
 }
 
@@ -39,52 +35,21 @@ type KindStats struct {
 	Dependents int
 }
 
-// Stats returns the current counts. It holds the read lock for time proportional to the number of
-// kinds.
+// Stats returns the current counts. Its cost depends only on the number of kinds.
 func (t *Tracker) Stats() Stats {
-	kinds := make([]KindStats, 0, t.countKinds())
-
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	c := t.index.counts
-	return Stats{
-		XRs:        t.records.table.size,
-		References: c.byRole[composed] + c.byRole[required],
-		Composed:   c.byRole[composed],
-		Required:   c.byRole[required],
-		ByName:     c.byName,
-		ByLabels:   c.byLabels,
-		Bytes:      t.bytesLocked(),
-		Kinds:      append(kinds, t.index.kinds.stats...),
+
+	s := Stats{XRs: len(t.records)}
+	for gvk, kind := range t.index {
+		references := kind.linksByRole[composed] + kind.linksByRole[required]
+		s.References += references
+		s.Composed += kind.linksByRole[composed]
+		s.Required += kind.linksByRole[required]
+		s.ByName += references - kind.selectorLinks
+		s.ByLabels += kind.selectorLinks
+		s.Kinds = append(s.Kinds, KindStats{GVK: gvk, References: references, Dependents: len(kind.linksByRecord)})
 	}
-}
-
-func (t *Tracker) countKinds() int {
-	t.mu.RLock()
-	defer t.mu.RUnlock()
-	return len(t.index.kinds.stats)
-}
-
-// counts holds the totals over all kinds, updated incrementally.
-type counts struct {
-	byRole           [roles]int
-	byName, byLabels int
-}
-
-func (c *counts) add(key entryKey, as role, n int) {
-	c.byRole[as] += n
-	if key.term.byName() {
-		c.byName += n
-		return
-	}
-	c.byLabels += n
-}
-
-// CompareGVKs orders kinds by group, version and kind.
-func CompareGVKs(a, b schema.GroupVersionKind) int {
-	return cmp.Or(
-		strings.Compare(a.Group, b.Group),
-		strings.Compare(a.Version, b.Version),
-		strings.Compare(a.Kind, b.Kind),
-	)
+	slices.SortFunc(s.Kinds, func(a, b KindStats) int { return CompareGVKs(a.GVK, b.GVK) })
+	return s
 }

@@ -218,11 +218,6 @@ type DependencyWatchStatusStatus struct {
 	// +optional
 	Objects int64 `json:"objects,omitempty"`
 
-	// TrackerBytes is the approximate memory usage of all dependency trackers. Set only on the
-	// "cluster" object.
-	// +optional
-	TrackerBytes int64 `json:"trackerBytes,omitempty"`
-
 	// Operator identifies the replica that published this status. Set only on the "cluster" object.
 	// +optional
 	Operator *OperatorInfo `json:"operator,omitempty"`

@@ -51,7 +51,7 @@ func testXRChurn(t *testing.T, kind string, count int) {
 	f.createShared(f.ConfigMap("hot", nil, map[string]string{"value": "0"}))
 	f.createFirstXR(f.xr("resident"))
 	f.waitTracked(1)
-	references, bytes, heap := f.references(), f.trackerBytes(), f.heap()
+	references, heap := f.references(), f.heap()
 
 	f.withUpdates(func() {
 		f.forEachXR(count, func(name string) error { return f.Client.Create(t.Context(), f.xr(name)) })
@@ -66,10 +66,6 @@ func testXRChurn(t *testing.T, kind string, count int) {
 		now := f.references()
 		return now == references, fmt.Sprintf("%d references, %d before", now, references)
 	})
-	// The tracker retains each XR's row for reuse.
-	if grown, most := f.trackerBytes()-bytes, count<<7; grown > most {
-		t.Errorf("the tracker has grown by %d bytes, want at most %d", grown, most)
-	}
 	// A leaked XR takes at least 1 KiB. The constant allows for unrelated allocations.
 	if grown, most := f.heap()-heap, 16<<20+count<<9; grown > most {
 		t.Errorf("the heap has grown by %d bytes, want at most %d", grown, most)
@@ -190,10 +186,6 @@ func (env *churnEnv) deleteDuringReconcile() {
 
 func (env *churnEnv) references() int {
 	return env.gauge("crosswatch_references", "controller", "composite/"+env.name)
-}
-
-func (env *churnEnv) trackerBytes() int {
-	return env.gauge("crosswatch_tracker_bytes", "controller", "composite/"+env.name)
 }
 
 func (*churnEnv) heap() int {
