@@ -216,7 +216,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/kube/apierror$
             - github.com/crosswatch-io/crosswatch/internal/composer/identity$
             - github.com/crosswatch-io/crosswatch/internal/composer/model$
-            - github.com/crosswatch-io/crosswatch/internal/kube/event$
+            - github.com/crosswatch-io/crosswatch/internal/textlimit$
             - github.com/crosswatch-io/crosswatch/internal/function$
             - github.com/crosswatch-io/crosswatch/internal/kube/gitops$
             - github.com/crosswatch-io/crosswatch/internal/ops/schedule$
@@ -247,7 +247,7 @@ linters:
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/kube/apierror$,
             github.com/crosswatch-io/crosswatch/internal/dependency$, github.com/crosswatch-io/crosswatch/internal/function/pipeline$,
             github.com/crosswatch-io/crosswatch/internal/kube/jsonhash$, github.com/crosswatch-io/crosswatch/internal/redact$,
-            github.com/crosswatch-io/crosswatch/internal/xr/revision$, github.com/crosswatch-io/crosswatch/internal/kube/event$,
+            github.com/crosswatch-io/crosswatch/internal/xr/revision$, github.com/crosswatch-io/crosswatch/internal/textlimit$,
             github.com/crosswatch-io/crosswatch/internal/composer/hold$, github.com/crosswatch-io/crosswatch/internal/composer/guard$,
             github.com/crosswatch-io/crosswatch/internal/composer/model$, github.com/crosswatch-io/crosswatch/internal/composer/identity$,
             github.com/crosswatch-io/crosswatch/internal/xr$, github.com/crosswatch-io/crosswatch/internal/protection$,
@@ -265,7 +265,7 @@ linters:
         # The packages that pure ones import.
         base:
           list-mode: strict
-          files: ["**/internal/{kube/apierror,kube/event,kube/jsonhash,redact,xr}/*.go", "!$test"]
+          files: ["**/internal/{kube/apierror,kube/jsonhash,redact,textlimit,xr}/*.go", "!$test"]
           allow: [$gostd, google.golang.org/protobuf/, k8s.io/api/, k8s.io/apimachinery/, k8s.io/utils/, sigs.k8s.io/json$,
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/kube/jsonhash$]
         tracker:

@@ -31,6 +31,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/priority"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // Config holds the dependencies of a Reconciler. All fields are required.
@@ -199,7 +200,7 @@ func (s *scope) reconcile(ctx context.Context) (result string, err error) {
 		return result, err
 	}
 	if err != nil {
-		synced = commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcileError, event.Truncate(err.Error(), maxMessage))
+		synced = commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcileError, textlimit.Truncate(err.Error(), maxMessage))
 	}
 	if statusErr := s.writeStatus(ctx, synced); statusErr != nil {
 		return result, statusErr

@@ -14,8 +14,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/priority"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // These messages replace errors that the XR's Synced condition does not report.
@@ -86,7 +86,7 @@ func historyOutcome(t *model.Values, o report.Outcome) history.Outcome {
 	case o.Ending == report.Deferred && apierror.IsWatchStarting(o.Err):
 		out.Error = messageWatchStarting // the error may name a required resource
 	case o.IsReported() || o.Ending == report.Deferred:
-		out.Error = event.Truncate(o.Err.Error(), report.MaxMessage)
+		out.Error = textlimit.Truncate(o.Err.Error(), report.MaxMessage)
 	default:
 		out.Error = messageUnreportedError
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 const (
@@ -127,7 +128,7 @@ func (r *reconciler) run(ctx context.Context, op *opsv1alpha1.Operation) (reconc
 		// An attempt that was interrupted, or that could not start, is not the Operation's failure.
 		return reconcile.Result{RequeueAfter: throttleDelay}, nil //nolint:nilerr // The attempt did not fail; it is requeued.
 	default:
-		message := event.Truncate(err.Error(), maxMessage)
+		message := textlimit.Truncate(err.Error(), maxMessage)
 		event.Record(r.Events, op, corev1.EventTypeWarning, a.failureReason, eventAction, message)
 		op.Status.Failures++
 		setConditions(op, commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcileError, message))

@@ -9,6 +9,7 @@ import (
 	"k8s.io/client-go/tools/events"
 
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // Event reasons.
@@ -24,5 +25,5 @@ func record(recorder events.EventRecorder, object runtime.Object, eventType, rea
 // summarize lists the first few names in sorted order.
 func summarize(names sets.Set[string]) string {
 	const limit = 3
-	return event.JoinNames(sets.List(names), limit)
+	return textlimit.JoinNames(sets.List(names), limit)
 }

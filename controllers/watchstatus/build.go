@@ -16,7 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // Limits, in bytes of JSON, for strings that come from functions or the API server. They keep an
@@ -143,8 +143,8 @@ func kindsOf(all []xrdState) []dependency.KindStats {
 func kindStatus(k dependency.KindStats, w *watch.Info) v1alpha1.KindStatus {
 	apiVersion, kind := k.GVK.ToAPIVersionAndKind()
 	status := v1alpha1.KindStatus{
-		APIVersion: event.Truncate(apiVersion, maxAPIVersion),
-		Kind:       event.Truncate(kind, maxKind),
+		APIVersion: textlimit.Truncate(apiVersion, maxAPIVersion),
+		Kind:       textlimit.Truncate(kind, maxKind),
 		References: int64(k.References),
 		Dependents: int64(k.Dependents),
 	}
@@ -152,7 +152,7 @@ func kindStatus(k dependency.KindStats, w *watch.Info) v1alpha1.KindStatus {
 		status.Watch = w.State
 		status.Store = string(w.Store)
 		status.Objects = int64(w.Objects)
-		status.Message = event.Truncate(w.Message, maxMessage)
+		status.Message = textlimit.Truncate(w.Message, maxMessage)
 	}
 	return status
 }
@@ -167,12 +167,12 @@ func sharedWatches(watches []watch.Info) []v1alpha1.SharedWatch {
 	for _, w := range listed {
 		apiVersion, kind := w.GVK.ToAPIVersionAndKind()
 		shared = append(shared, v1alpha1.SharedWatch{
-			APIVersion:  event.Truncate(apiVersion, maxAPIVersion),
-			Kind:        event.Truncate(kind, maxKind),
+			APIVersion:  textlimit.Truncate(apiVersion, maxAPIVersion),
+			Kind:        textlimit.Truncate(kind, maxKind),
 			State:       w.State,
 			Objects:     int64(w.Objects),
 			Controllers: int64(w.Controllers),
-			Message:     event.Truncate(w.Message, maxMessage),
+			Message:     textlimit.Truncate(w.Message, maxMessage),
 		})
 	}
 	return shared

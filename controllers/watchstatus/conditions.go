@@ -16,7 +16,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // maxNamed limits the XRDs or kinds listed in a condition message. Messages contain no counts,
@@ -73,11 +73,11 @@ func newUnwatched(gvk schema.GroupVersionKind, w *watch.Info) unwatched {
 
 func (u unwatched) String() string {
 	apiVersion, kind := u.gvk.ToAPIVersionAndKind()
-	why := event.Truncate(u.message, maxMessage)
+	why := textlimit.Truncate(u.message, maxMessage)
 	if u.state != "" {
 		why = string(u.state) + ": " + why
 	}
-	return fmt.Sprintf("kind %q of %s (%s)", event.Truncate(kind, maxKind), event.Truncate(apiVersion, maxAPIVersion), why)
+	return fmt.Sprintf("kind %q of %s (%s)", textlimit.Truncate(kind, maxKind), textlimit.Truncate(apiVersion, maxAPIVersion), why)
 }
 
 // addUnwatchedXRKinds adds the XR kinds that have no active watch to missing.

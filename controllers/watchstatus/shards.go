@@ -12,8 +12,8 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 func shardObjectName(name shard.Name) string { return v1alpha1.NamePrefixShard + string(name) }
@@ -64,7 +64,7 @@ func addShards(total *v1alpha1.DependencyWatchStatusStatus, t shard.Topology, pu
 	if len(missing) == 0 {
 		return
 	}
-	message := event.Truncate(fmt.Sprintf("the totals omit %s: not running, or no status published yet", shard.Join(missing)), maxMessage)
+	message := textlimit.Truncate(fmt.Sprintf("the totals omit %s: not running, or no status published yet", shard.Join(missing)), maxMessage)
 	for i, c := range total.Conditions {
 		// A missing shard must not hide the failed watches of another.
 		if c.Type == commonv1.TypeConverged || c.Status == corev1.ConditionTrue {

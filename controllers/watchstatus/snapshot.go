@@ -16,7 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // xrdState describes one XRD and its XR controller.
@@ -56,7 +56,7 @@ func (s *xrdState) countXRs(c controller) {
 func (s xrdState) isConverged() bool { return s.Synced && s.Settled >= s.Known }
 
 func (s xrdState) notEstablished() string {
-	return event.Truncate(fmt.Sprintf("XRD %q is not established: %s", s.XRD, s.DownReason), maxMessage)
+	return textlimit.Truncate(fmt.Sprintf("XRD %q is not established: %s", s.XRD, s.DownReason), maxMessage)
 }
 
 // controller is the part of engine.Controller that this package uses.

@@ -12,7 +12,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // maxCause limits a function's error message, in bytes, because it appears in an XR condition.
@@ -124,7 +124,7 @@ func stable(message string) string {
 	if message == "" {
 		return noReason
 	}
-	return event.Truncate(message, maxCause)
+	return textlimit.Truncate(message, maxCause)
 }
 
 const (

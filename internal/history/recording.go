@@ -19,7 +19,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 const (
@@ -233,7 +233,7 @@ func referenceTo(object *unstructured.Unstructured) v1alpha1.ObjectReference {
 	return v1alpha1.ObjectReference{
 		APIVersion: object.GetAPIVersion(),
 		Kind:       object.GetKind(),
-		Namespace:  event.Truncate(object.GetNamespace(), maxName),
-		Name:       event.Truncate(object.GetName(), maxName),
+		Namespace:  textlimit.Truncate(object.GetNamespace(), maxName),
+		Name:       textlimit.Truncate(object.GetName(), maxName),
 	}
 }

@@ -18,7 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
 )
@@ -129,7 +129,7 @@ func (s *session) reportStopped(out *Result) {
 		names.Delete(out.XRs[i].XR.String())
 	}
 	if len(names) > 0 && len(s.inputKinds()) > 0 {
-		out.Warnings = append(out.Warnings, "resume or repair these XRs to see whether they require a changed object: "+event.JoinNames(sets.List(names), maxNames))
+		out.Warnings = append(out.Warnings, "resume or repair these XRs to see whether they require a changed object: "+textlimit.JoinNames(sets.List(names), maxNames))
 	}
 }
 

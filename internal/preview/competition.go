@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // An allocation creates or changes an object that one of the XR's own selectors matches. A preview
@@ -115,5 +115,5 @@ func reportCompetition(out *Result, names sets.Set[string]) {
 	}
 	out.Warnings = append(out.Warnings, fmt.Sprintf("these XRs compete for the objects that they select: %s. "+
 		"The result depends on their order, so the preview omits the objects that only the winners would create, "+
-		"and can list changes and losses that would not all occur", event.JoinNames(sets.List(names), maxNames)))
+		"and can list changes and losses that would not all occur", textlimit.JoinNames(sets.List(names), maxNames)))
 }

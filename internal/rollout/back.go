@@ -9,7 +9,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // A returnSurvey classifies the members that must return.
@@ -100,7 +100,7 @@ func (d *decision) mayRollBack(r *returnSurvey, m *member, revision string) bool
 				names[i] = "values or variables from " + names[i]
 			}
 		}
-		r.stuck = append(r.stuck, m.failure(v1alpha1.ReasonWouldDelete, "the rollback would delete "+event.JoinNames(names, maxListed)))
+		r.stuck = append(r.stuck, m.failure(v1alpha1.ReasonWouldDelete, "the rollback would delete "+textlimit.JoinNames(names, maxListed)))
 	case Unchanged, Changes:
 		return true
 	}

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -74,7 +74,7 @@ func (t totals) add(deletion Deletion, state string, started bool, holder v1alph
 	if row.Total == 1 {
 		row.Example = holder
 		row.Tenant = tenant
-		row.LostKeys = event.Truncate(deletion.LostKeys, maxLostKeys)
+		row.LostKeys = textlimit.Truncate(deletion.LostKeys, maxLostKeys)
 	}
 	if started {
 		row.Started++
@@ -157,7 +157,7 @@ func (d *decision) describeDeletions(state string) string {
 			parts = append(parts, describeDeletion(row))
 		}
 	}
-	return event.JoinNames(parts, 2*maxListed)
+	return textlimit.JoinNames(parts, 2*maxListed)
 }
 
 // describeDeletion returns, for example, `12 objects of resource "cache" (destroying data)`.

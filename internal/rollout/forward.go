@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 const (
@@ -109,7 +109,7 @@ func (d *decision) reportIncomplete(s *survey, halted bool) {
 	}
 	for _, m := range s.unknown {
 		if p := d.Previews[Subject{m.UID, m.selected}]; p.Verdict == Unknown && p.Message != "" && !halted {
-			d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonPreviewing, "The preview of XR %s is being retried: %s", m.Key(), event.Truncate(p.Message, maxCause))
+			d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonPreviewing, "The preview of XR %s is being retried: %s", m.Key(), textlimit.Truncate(p.Message, maxCause))
 			return
 		}
 	}

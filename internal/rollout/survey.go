@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // maxCause limits the message of a failure, in bytes.
@@ -270,7 +270,7 @@ func (d *decision) isBroken(m *member) bool {
 }
 
 func (m *member) failure(reason, message string) v1alpha1.RolloutFailure {
-	return v1alpha1.RolloutFailure{RolloutXR: m.RolloutXR, Tenant: m.Tenant, Reason: reason, Message: event.Truncate(message, maxCause)}
+	return v1alpha1.RolloutFailure{RolloutXR: m.RolloutXR, Tenant: m.Tenant, Reason: reason, Message: textlimit.Truncate(message, maxCause)}
 }
 
 func (m *member) healthFailure(reason string) v1alpha1.RolloutFailure {

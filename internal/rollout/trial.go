@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -284,7 +284,7 @@ func (d *decision) awaitInTime(m *member, what string) {
 }
 
 func (t *trial) await(what string, until time.Time) {
-	t.wait = v1alpha1.RolloutWait{For: event.Truncate(what, maxCause), Until: new(metav1.NewTime(until).Rfc3339Copy())}
+	t.wait = v1alpha1.RolloutWait{For: textlimit.Truncate(what, maxCause), Until: new(metav1.NewTime(until).Rfc3339Copy())}
 }
 
 func (m *member) describeHealth(verb string) string {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // Limits in bytes. GitHub rejects a comment of more than 65,536 characters. The blocks that are not
@@ -82,7 +82,7 @@ func codeBlock(language, text string, limit int) string {
 	fence := "```"
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	for i, line := range lines {
-		line = event.Truncate(cli.SingleLine(line), maxLine)
+		line = textlimit.Truncate(cli.SingleLine(line), maxLine)
 		if body.Len()+len(line) > limit {
 			fmt.Fprintf(&body, "and %d more lines (-o yaml lists all)\n", len(lines)-i)
 			break

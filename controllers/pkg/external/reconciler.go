@@ -23,8 +23,8 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
@@ -66,7 +66,7 @@ func (r *reconciler) report(ctx context.Context, id string, owners []client.Obje
 			pkgreconcile.Event(r.Events, owner, corev1.EventTypeWarning, ReasonInstallFunctions, apierror.Text(err))
 		}
 		if apierrors.IsNotFound(r.Client.Get(ctx, client.ObjectKey{Name: name}, &pkgv1.FunctionRevision{})) {
-			message = event.Truncate(apierror.Text(err), maxMessage)
+			message = textlimit.Truncate(apierror.Text(err), maxMessage)
 		}
 	}
 	for _, owner := range owners {

@@ -17,8 +17,8 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
@@ -166,7 +166,7 @@ func crdProblem(mrd *extv1alpha1.ManagedResourceDefinition) string {
 	c := mrd.Status.GetCondition(commonv1.TypeEstablished)
 	switch {
 	case c.Status == corev1.ConditionFalse && c.Reason == commonv1.ReasonPendingManagedResource:
-		return event.Truncate(c.Message, maxCRDProblem)
+		return textlimit.Truncate(c.Message, maxCRDProblem)
 	case c.Status == corev1.ConditionTrue && c.ObservedGeneration != 0 && c.ObservedGeneration < mrd.Generation:
 		return "waiting for its ManagedResourceDefinition to be reconciled"
 	}

@@ -28,8 +28,8 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
@@ -355,7 +355,7 @@ func (r *reconciler) fail(revision pkgv1.Revision, status *pkgv1.RevisionStatus,
 	if err == nil || patch.IsStale(err) || errors.Is(err, context.Canceled) {
 		return err
 	}
-	c := commonv1.False(commonv1.TypeRevisionHealthy, commonv1.ReasonUnhealthyPackageRevision, event.Truncate(apierror.Text(err), maxMessage))
+	c := commonv1.False(commonv1.TypeRevisionHealthy, commonv1.ReasonUnhealthyPackageRevision, textlimit.Truncate(apierror.Text(err), maxMessage))
 	if !c.Same(status.GetCondition(c.Type)) {
 		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, reason, c.Message)
 	}

@@ -14,7 +14,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -52,7 +52,7 @@ func Causes(d model.Decision) []string {
 	}
 	messages := make([]string, 0, len(held))
 	for _, cause := range slices.Sorted(maps.Keys(held)) {
-		messages = append(messages, fmt.Sprintf("The XR keeps %s because %s", event.JoinNames(held[cause], maxNames), cause))
+		messages = append(messages, fmt.Sprintf("The XR keeps %s because %s", textlimit.JoinNames(held[cause], maxNames), cause))
 	}
 	return messages
 }
@@ -82,7 +82,7 @@ func Instructions(d model.Decision) string {
 	sentences := []string{advice(d)}
 	add := func(format string, names []string) {
 		if len(names) > 0 {
-			sentences = append(sentences, fmt.Sprintf(format, event.JoinNames(names, maxNames)))
+			sentences = append(sentences, fmt.Sprintf(format, textlimit.JoinNames(names, maxNames)))
 		}
 	}
 	add("A confirmation destroys %s", names[xr.EffectDestroys])

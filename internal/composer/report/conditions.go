@@ -25,8 +25,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -104,7 +104,7 @@ func syncedCondition(err error, generation int64) commonv1.Condition {
 	if err == nil {
 		return commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess).WithObservedGeneration(generation)
 	}
-	c := commonv1.Unknown(commonv1.TypeSynced, "", event.Truncate(err.Error(), MaxMessage)).WithObservedGeneration(generation)
+	c := commonv1.Unknown(commonv1.TypeSynced, "", textlimit.Truncate(err.Error(), MaxMessage)).WithObservedGeneration(generation)
 	switch {
 	case apierror.IsWatchStarting(err):
 		c.Reason = commonv1.ReasonWaitingForWatch
@@ -264,7 +264,7 @@ func heldCondition(previous []commonv1.Condition, v *model.Values) *commonv1.Con
 	if reason == "" {
 		return nil
 	}
-	return new(commonv1.True(commonv1.TypeDeletionsHeld, reason).WithMessage(event.Truncate(strings.Join(messages, ". "), MaxMessage)))
+	return new(commonv1.True(commonv1.TypeDeletionsHeld, reason).WithMessage(textlimit.Truncate(strings.Join(messages, ". "), MaxMessage)))
 }
 
 // claimMissingCondition returns the ClaimMissing condition, or nil. Such an XR is only reported,
@@ -305,7 +305,7 @@ var claimProblems = map[string]string{
 	commonv1.ReasonClaimNamesAnotherXR: "names another XR",
 }
 
-func joinNames(names []string) string { return event.JoinNames(names, maxNames) }
+func joinNames(names []string) string { return textlimit.JoinNames(names, maxNames) }
 
 // withTransitionTimes returns a sorted copy of conditions with lastTransitionTime set. A condition
 // that equals its live counterpart keeps the live time.

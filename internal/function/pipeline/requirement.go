@@ -16,7 +16,7 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 const (
@@ -175,9 +175,9 @@ func describeSelector(r dependency.Requirement) string {
 	}
 	if field(r) == fieldSchemas {
 		subject := r.Subject.GroupVersion().String() + " " + r.Subject.Kind
-		return fmt.Sprintf("%s %s (%s)", fieldSchemas, quote(r.Name), event.Truncate(subject, maxSelector))
+		return fmt.Sprintf("%s %s (%s)", fieldSchemas, quote(r.Name), textlimit.Truncate(subject, maxSelector))
 	}
-	return fmt.Sprintf("%s %s (%s)", field(r), quote(r.Name), event.Truncate(r.Reference.String(), maxSelector))
+	return fmt.Sprintf("%s %s (%s)", field(r), quote(r.Name), textlimit.Truncate(r.Reference.String(), maxSelector))
 }
 
 func compareRequirements(a, b dependency.Requirement) int {

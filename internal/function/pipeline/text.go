@@ -6,7 +6,7 @@ package pipeline
 import (
 	"strconv"
 
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 // maxQuoted limits the length of a function-provided name in a message, in bytes.
@@ -14,5 +14,5 @@ const maxQuoted = 100
 
 // quote truncates and quotes an untrusted name.
 func quote(name string) string {
-	return strconv.Quote(event.Truncate(name, maxQuoted))
+	return strconv.Quote(textlimit.Truncate(name, maxQuoted))
 }

@@ -20,8 +20,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -46,13 +46,13 @@ func (in *inspection) checkDeletions(c composite) {
 		}
 	}
 	if pending := names[xr.DeletionPending]; len(pending) > 0 {
-		in.refuse("GracePeriod", c, fmt.Sprintf("Crossplane would delete %s at once.", event.JoinNames(pending, maxNamed)),
+		in.refuse("GracePeriod", c, fmt.Sprintf("Crossplane would delete %s at once.", textlimit.JoinNames(pending, maxNamed)),
 			fmt.Sprintf("Let the operator finish the grace period, which ends at %s, or revert the change.", due.UTC().Format(time.RFC3339)))
 	}
 	// With InputsIncomplete, status.deletionHolds may not list all resources that await a prune.
 	reason := c.condition(commonv1.TypeDeletionsHeld).Reason
 	if held := names[xr.DeletionHeld]; len(held) > 0 || reason == commonv1.ReasonInputsIncomplete {
-		in.refuse(checkHeld, c, fmt.Sprintf("Crossplane would delete %s (%s).", cmp.Or(event.JoinNames(held, maxNamed), "the resources that it holds"), cmp.Or(reason, "held")),
+		in.refuse(checkHeld, c, fmt.Sprintf("Crossplane would delete %s (%s).", cmp.Or(textlimit.JoinNames(held, maxNamed), "the resources that it holds"), cmp.Or(reason, "held")),
 			"Fix the cause in its DeletionsHeld condition.")
 	}
 }

@@ -15,8 +15,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -133,7 +133,7 @@ func protectedData(tree []object) string {
 			names = append(names, xr.IDOf(o.Unstructured).String())
 		}
 	}
-	return event.JoinNames(names, maxNamed)
+	return textlimit.JoinNames(names, maxNamed)
 }
 
 func (o object) wasDetached() bool { return o.GetAnnotations()[v1.AnnotationDetached] != "" }
@@ -213,7 +213,7 @@ func (in *inspection) reportResources(all []object, owned forest, unused sets.Se
 				sharing = append(sharing, sharer.String())
 			}
 		}
-		detail := "It shares an external resource with " + event.JoinNames(sharing, maxNamed) + "."
+		detail := "It shares an external resource with " + textlimit.JoinNames(sharing, maxNamed) + "."
 		switch {
 		case len(sharing) > 0 && unused.Has(o.GetUID()):
 			in.addLeftover("Shared", o, detail, shared, howToRemoveSharer(tree, unused))

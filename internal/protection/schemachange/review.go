@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -109,7 +109,7 @@ func (f fieldChanges) add(path string, from, to *structuralschema.Structural) {
 	before := defaultOf(from)
 	after := defaultOf(to)
 	if before != after {
-		f.defaults.Insert(fmt.Sprintf("%s from %s to %s", path, event.Truncate(before, 40), event.Truncate(after, 40)))
+		f.defaults.Insert(fmt.Sprintf("%s from %s to %s", path, textlimit.Truncate(before, 40), textlimit.Truncate(after, 40)))
 	}
 	if from.Type != "" && to.Type != "" && from.Type != to.Type {
 		f.types.Insert(fmt.Sprintf("%s from %s to %s", path, from.Type, to.Type))

@@ -15,7 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/event"
+	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 )
 
 const (
@@ -136,7 +136,7 @@ func (l leaf) String() string {
 		text += " at " + strings.Join(l.path, separator)
 	}
 	detail := strings.Join(strings.Fields(l.detail), " ")
-	detail = event.Truncate(detail, maxDetail)
+	detail = textlimit.Truncate(detail, maxDetail)
 	if detail == "" {
 		return text
 	}
