@@ -148,8 +148,9 @@ func NewResponse(encoded []byte) (*Response, error) {
 	return r, nil
 }
 
-// Message returns the decoded response without copying it. Like a result of AsStruct, its context and
-// the objects of its desired resources are readable only after marshaling and unmarshaling.
+// Message returns the decoded response without copying it. Its context and the objects of its desired
+// resources are kept as bytes, so their getters, such as GetFields and AsMap, return nothing. To read
+// them, unmarshal the result of Encoded. Marshaling the message includes them, with their keys in order.
 func (r *Response) Message() *fnv1.RunFunctionResponse { return r.message }
 
 // Encoded returns the wire format, with the keys of the context in order. It must not be modified.

@@ -7,11 +7,10 @@ import (
 	"hash/maphash"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/proto"
 )
 
-var fingerprintSeed = maphash.MakeSeed()
+var summarySeed = maphash.MakeSeed()
 
 // A callSummary describes a step's last function call. It is kept outside the response cache, which
 // drops expired entries. Its hashes can collide, so they must not decide whether to reuse a response.
@@ -26,9 +25,14 @@ func (r *Runner) countRenewal(step Step, fn installation, resp response) {
 	if !fn.cacheable {
 		return
 	}
+	// Functions write map entries in any order, so equal responses can differ on the wire.
+	canonical, err := proto.MarshalOptions{Deterministic: true}.Marshal(resp.Message())
+	if err != nil {
+		return // A message that was decoded can be encoded, and only a metric depends on it.
+	}
 	current := callSummary{
-		request:  maphash.Comparable(fingerprintSeed, resp.request),
-		response: fingerprint(resp.Encoded(), resp.Message().ProtoReflect().Descriptor()),
+		request:  maphash.Comparable(summarySeed, resp.request),
+		response: maphash.Bytes(summarySeed, canonical),
 		expires:  resp.expires,
 	}
 	var previous callSummary
@@ -48,35 +52,4 @@ func (r *Runner) countRenewal(step Step, fn installation, resp response) {
 	} else {
 		metrics.ExpiredDifferent.Inc()
 	}
-}
-
-// fingerprint hashes an encoded message without allocating. Encoders write map entries in any
-// order, so it adds up the hashes of the fields, and includes a position only for list elements.
-// The entries of a response's context are already in order.
-func fingerprint(encoded []byte, message protoreflect.MessageDescriptor) uint64 {
-	var sum, position uint64
-	var previous protowire.Number
-	fields := message.Fields()
-	for len(encoded) > 0 {
-		number, wireType, size := protowire.ConsumeField(encoded)
-		if size < 0 {
-			break // Not reached for a message that was decoded.
-		}
-		field := fields.ByNumber(number) // nil if the field is unknown
-		position++
-		if number != previous || field == nil || !field.IsList() {
-			position = 0
-		}
-		var value uint64
-		if field != nil && field.Message() != nil && field.Name() != "context" && wireType == protowire.BytesType {
-			nested, _ := protowire.ConsumeBytes(encoded[protowire.SizeTag(number):size])
-			value = fingerprint(nested, field.Message())
-		} else {
-			value = maphash.Bytes(fingerprintSeed, encoded[:size])
-		}
-		sum += maphash.Comparable(fingerprintSeed, [...]uint64{uint64(number), position, value})
-		encoded = encoded[size:]
-		previous = number
-	}
-	return sum
 }

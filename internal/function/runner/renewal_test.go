@@ -5,10 +5,10 @@ package runner
 
 import (
 	"context"
+	"strconv"
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/structpb"
 
@@ -19,11 +19,14 @@ import (
 func TestExpiredResponsesAreCountedAsSameOrDifferent(t *testing.T) {
 	t.Parallel()
 	message, in := "first", newCluster()
+	desired, pipelineContext := manyKeys(t, "first"), manyKeys(t, "first")
 	k := newCacheFixture(t, func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return &fnv1.RunFunctionResponse{
 			Meta:         &fnv1.ResponseMeta{Ttl: durationpb.New(time.Minute)},
 			Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{"it": sample.ByName("ns", "a")}),
 			Results:      []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_NORMAL, Message: message}},
+			Desired:      &fnv1.State{Resources: map[string]*fnv1.Resource{"a": {Resource: desired}, "b": {}, "c": {}}},
+			Context:      pipelineContext,
 		}, nil
 	})
 	evict := func() { k.Evict(step(in).UID) }
@@ -42,6 +45,8 @@ func TestExpiredResponsesAreCountedAsSameOrDifferent(t *testing.T) {
 		{"new request", time.Minute, func() { in = newCluster(sample.ConfigMap("ns", "a", nil)) }, 2, 1},
 		{"new function version", time.Minute, func() { k.installed.Revisions["f-1"].Spec.Image = "f:v2" }, 2, 1},
 		{"next expiry", time.Minute, func() {}, 3, 1},
+		{"new desired resource", time.Minute, func() { desired = manyKeys(t, "second") }, 3, 2},
+		{"new context", time.Minute, func() { pipelineContext = manyKeys(t, "second") }, 3, 3},
 	} {
 		k.advance(s.wait)
 		s.change()
@@ -53,41 +58,16 @@ func TestExpiredResponsesAreCountedAsSameOrDifferent(t *testing.T) {
 	}
 }
 
-// encodeStruct encodes the union of JSON objects, in the order of the arguments.
-func encodeStruct(tb testing.TB, objects ...string) (encoded []byte) {
-	tb.Helper()
-	for _, object := range objects {
-		s := &structpb.Struct{}
-		err := s.UnmarshalJSON([]byte(object))
-		if err == nil {
-			encoded, err = proto.MarshalOptions{}.MarshalAppend(encoded, s)
-		}
-		if err != nil {
-			tb.Fatal(err)
-		}
+// manyKeys returns an object whose keys are in another order each time that it is encoded.
+func manyKeys(t *testing.T, value string) *structpb.Struct {
+	t.Helper()
+	data := map[string]any{}
+	for i := range 50 {
+		data[strconv.Itoa(i)] = value
 	}
-	return encoded
-}
-
-func TestFingerprintIgnoresOnlyTheOrderOfMapEntries(t *testing.T) {
-	t.Parallel()
-	of := func(objects ...string) uint64 {
-		return fingerprint(encodeStruct(t, objects...), (&structpb.Struct{}).ProtoReflect().Descriptor())
+	object, err := structpb.NewStruct(map[string]any{"data": data})
+	if err != nil {
+		t.Fatal(err)
 	}
-	const a, b = `{"a":[{"k":1,"l":2,"m":3,"n":4}]}`, `{"b":true}`
-	for range 20 { // The order of the nested entries is random.
-		if of(a, b) != of(b, a) {
-			t.Fatal("the fingerprint depends on the order of map entries")
-		}
-	}
-	seen := map[uint64]string{}
-	for _, object := range []string{
-		`{}`, `{"a":{}}`, `{"a":[]}`, `{"a":""}`, `{"a":null}`, `{"a":[1,2]}`, `{"a":[2,1]}`, `{"a":[1,1]}`,
-		`{"a":1,"b":2}`, `{"a":2,"b":1}`, `{"a":{"b":1}}`, `{"b":{"a":1}}`,
-	} {
-		if other, ok := seen[of(object)]; ok {
-			t.Errorf("%s and %s have the same fingerprint", object, other)
-		}
-		seen[of(object)] = object
-	}
+	return object
 }
