@@ -13,6 +13,7 @@ list() {
 		chart        A chart and a table of the platform results in the files RESULTS
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)
 		queue        The queue's time for each XR of a fan-out to 100,000 (10 seconds)
+		libraries    Cache entries, the JSON scanner and the protobuf encoder, against the libraries that they replace (20 seconds)
 		propagation  The time until one XR reflects a change, against a baseline controller (1 minute)
 		scale        Large selections, wide XRs, and a fleet's memory, CPU at rest and delay of a change, also during a release (45 minutes)
 		stores       Memory per store mode with 2,000 Secrets and 100,000 ConfigMaps (3 minutes)
@@ -57,6 +58,7 @@ chart)
 	;;
 tracker) go test -run '^$' -bench . -benchmem -timeout 30m ./internal/dependency ;;
 queue) go test -run '^$' -bench . -benchmem ./internal/engine/queue ;;
+libraries) go test -p 1 -run '^$' -bench . ./internal/engine/store ./internal/function/pipeline ;;
 propagation) operator propagation ;;
 scale)
 	read -ra flags <<<"${SCALE_FLAGS:-}"
