@@ -74,6 +74,9 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	return rsp, nil
 }
 
+// readiness has the values of annotationReady. Any other value leaves the readiness unspecified.
+var readiness = map[string]fnv1.Ready{"True": fnv1.Ready_READY_TRUE, "False": fnv1.Ready_READY_FALSE}
+
 func compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error {
 	in := &Input{}
 	if err := respond.Input(req, in); err != nil {
@@ -96,19 +99,19 @@ func compose(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionResponse) error 
 		metadata, _ := object["metadata"].(map[string]any)
 		annotations, _ := metadata["annotations"].(map[string]any)
 		name, _ := annotations[annotationName].(string)
-		if status, ok := object["status"].(map[string]any); ok && name == "" && object["kind"] == respond.Observed(req)["kind"] {
-			respond.Status(rsp, status)
-			if annotations[annotationReady] == "False" {
-				respond.Ready(rsp, fnv1.Ready_READY_FALSE)
+		ready := readiness[fmt.Sprint(annotations[annotationReady])]
+		if name == "" && object["kind"] == respond.Observed(req)["kind"] {
+			// The status is null if the template's conditions omit all of its fields.
+			if status, ok := object["status"].(map[string]any); ok {
+				respond.Status(rsp, status)
+			}
+			if ready != fnv1.Ready_READY_UNSPECIFIED {
+				respond.Ready(rsp, ready)
 			}
 			continue
 		}
 		if name == "" {
 			return fmt.Errorf("a %v has no annotation %s", object["kind"], annotationName)
-		}
-		ready := fnv1.Ready_READY_UNSPECIFIED
-		if annotations[annotationReady] == "True" {
-			ready = fnv1.Ready_READY_TRUE
 		}
 		delete(annotations, annotationName)
 		delete(annotations, annotationReady)

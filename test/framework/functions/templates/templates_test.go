@@ -65,6 +65,20 @@ func TestRendersLikeTheRealFunction(t *testing.T) {
 	}
 }
 
+func TestDocumentOfTheXRNeedsNoStatus(t *testing.T) {
+	t.Parallel()
+	for document, want := range map[string]fnv1.Ready{
+		"status:\n{{ if .observed.resources }}  url: later{{ end }}":  fnv1.Ready_READY_UNSPECIFIED,
+		"metadata: {annotations: {" + annotationReady + ": 'True'}}":  fnv1.Ready_READY_TRUE,
+		"metadata: {annotations: {" + annotationReady + ": 'False'}}": fnv1.Ready_READY_FALSE,
+	} {
+		rsp := run(t, "kind: App\n"+document)
+		if got := rsp.GetDesired().GetComposite().GetReady(); got != want || len(rsp.GetResults()) > 0 {
+			t.Errorf("%s: got %v and the results %v, want %v", document, got, rsp.GetResults(), want)
+		}
+	}
+}
+
 func TestErrorsNameTheStandIn(t *testing.T) {
 	t.Parallel()
 	const meta = "apiVersion: " + metaAPIVersion + "\n"
