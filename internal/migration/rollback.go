@@ -248,8 +248,8 @@ func (r *rollback) byCommit(tool string) Plan {
 			step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, inspect, r.deleting(admissionObjects...)),
 			step(cleanup.Description, cleanup.Run, r.printLeftovers),
 		},
-		Result: tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, and remove the replica\n" +
-			"counts, the image and Crosswatch's own args from the values. Do not delete the release or prune a CRD.\n" +
+		Result: tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, with the image, args\n" +
+			"and replica counts that Crossplane had. Do not delete the release or prune a CRD.\n" +
 			"No engine runs until that commit has synced. See docs/operate/gitops.md#return-to-crossplane.",
 	}
 }
