@@ -131,7 +131,7 @@ func (k *kindIndex) matching(obj Object) []*entry {
 		matches = append(matches, named)
 	}
 	if k.selectorLinks == 0 {
-		return matches // GetLabels may copy the map.
+		return matches // This skips GetLabels, which may copy the map.
 	}
 	labels := obj.GetLabels()
 	matches = append(matches, k.matchingSelectors("", labels)...)

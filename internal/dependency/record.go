@@ -14,7 +14,7 @@ import (
 
 // A record holds the dependencies of one XR.
 type record struct {
-	xr XR
+	xr XR // never changes, so it can be read without the lock
 
 	succeeded generation // from the last successful reconcile
 	failed    generation // from the last reconcile that ended, if it failed

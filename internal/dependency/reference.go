@@ -67,7 +67,7 @@ func canonical(labels map[string]string) string {
 // carries the result.
 type Source uint8
 
-// The sources, in the order in which Tracker.Requirements returns them.
+// The sources. Seeded relies on their order.
 const (
 	// Resources is the field of that name in a function's requirements.
 	Resources Source = iota
@@ -115,7 +115,7 @@ type Requirement struct {
 	// It is empty for every other source.
 	Subject schema.GroupVersionKind
 
-	// MatchesNothing is true for a selector with an empty name, as for an unset optional reference.
+	// MatchesNothing is true for a request by name whose name is empty, as for an unset optional field.
 	// Its Reference is zero, and it must not be passed to a Tracker.
 	MatchesNothing bool
 }

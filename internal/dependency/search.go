@@ -96,8 +96,8 @@ func compareXRs(a, b XR) int {
 	return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
 }
 
-// ReferencesIn returns the distinct references into the namespace, in no particular order. It scans
-// all references, so avoid it on hot paths.
+// ReferencesIn returns the distinct references with exactly this Namespace, in no particular order.
+// It scans all references, so avoid it on hot paths.
 func (t *Tracker) ReferencesIn(namespace string) []Reference {
 	t.mu.RLock()
 	defer t.mu.RUnlock()

@@ -40,6 +40,6 @@ type KindDependents struct {
 	Composing []XR
 	// Using is the subset of All that has the object as its XRD, Composition, revision or Function.
 	Using []XR
-	// IsTemplate is true if the objects are not XRs, but declare a pipeline, as Compositions do.
+	// IsTemplate is true if the dependents are not XRs, but declare a pipeline, as Compositions do.
 	IsTemplate bool
 }
