@@ -239,6 +239,10 @@ func normalize(r Requirement) Requirement {
 	return r
 }
 
+func compareXRs(a, b XR) int {
+	return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
+}
+
 func matches(r Reference, obj metav1.Object) bool {
 	if r.Name != "" {
 		return r.Name == obj.GetName() && r.Namespace == obj.GetNamespace()

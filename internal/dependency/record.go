@@ -14,7 +14,9 @@ import (
 
 // A record holds the dependencies of one XR.
 type record struct {
-	xr XR // never changes, so it can be read without the lock
+	// These two fields never change, so they can be read without the lock.
+	xr     XR
+	serial uint64 // higher for a newer record
 
 	succeeded generation // from the last successful reconcile
 	failed    generation // from the last reconcile that ended, if it failed

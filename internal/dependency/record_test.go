@@ -323,6 +323,20 @@ func TestDependentsAppends(t *testing.T) {
 		[]XR{other, app, app, app}, tracker.DependentsOfKind(dst, clusters))
 }
 
+func TestSearchesReturnTheOldestXRFirst(t *testing.T) {
+	tracker := NewTracker()
+	xrs := []XR{{Name: "gone"}, {Name: "m"}, {Name: "z"}, {Name: "a"}, {Name: "k"}}
+	for _, xr := range xrs {
+		tracker.Track(xr, []Reference{cluster("c")}, []Requirement{requires("c")})
+	}
+	tracker.Forget(xrs[0]) // moves the last holder to the front
+
+	assertEqual(t, "Dependants", xrs[1:], tracker.Dependants(nil, clusters, object("", "c", nil)))
+	assertEqual(t, "DependentsOfKind", xrs[1:], tracker.DependentsOfKind(nil, clusters))
+	assertEqual(t, "Composing", xrs[1:], tracker.Composing(nil, cluster("c")))
+	assertEqual(t, "Requiring", xrs[1:], tracker.Requiring(nil, cluster("c")))
+}
+
 func TestReferencesKeepTheirOrder(t *testing.T) {
 	tracker := NewTracker()
 	tracker.Track(app, []Reference{cluster("d"), cluster("b")}, []Requirement{requires("c"), requires("b")})

@@ -21,7 +21,7 @@ type Object interface {
 }
 
 // Dependants appends to dst each XR with a reference that matches obj, whose kind is gvk. The
-// appended XRs are distinct and sorted by namespace and name, but may repeat those in dst.
+// appended XRs are distinct and in the order in which they got a record, but may repeat those in dst.
 //
 // It knows nothing of the object's earlier labels. After an update, also call it with the old object.
 func (t *Tracker) Dependants(dst []XR, gvk schema.GroupVersionKind, obj Object) []XR {
@@ -82,22 +82,18 @@ func (t *Tracker) holdersOf(ref Reference, as role) []*record {
 	return slices.Clone(e.holders[as])
 }
 
-// appendSorted appends the distinct XRs of the records. It needs no lock, because a record's XR never
-// changes, so sorting a large fan-out delays no reconcile.
+// appendSorted appends the distinct XRs of the records, oldest first. The first XR in the queue gets
+// capacity that was freed, so an order by name would let a tenant choose a name that always wins.
 func appendSorted(dst []XR, records []*record) []XR {
-	slices.SortFunc(records, func(a, b *record) int { return compareXRs(a.xr, b.xr) })
+	slices.SortFunc(records, func(a, b *record) int { return cmp.Compare(a.serial, b.serial) })
 	for _, rec := range slices.Compact(records) {
 		dst = append(dst, rec.xr)
 	}
 	return dst
 }
 
-func compareXRs(a, b XR) int {
-	return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
-}
-
 // ReferencesIn returns the distinct references with exactly this Namespace, in no particular order.
-// It scans all references, so avoid it on hot paths.
+// It blocks writers while it scans all references, so avoid it on hot paths.
 func (t *Tracker) ReferencesIn(namespace string) []Reference {
 	t.mu.RLock()
 	defer t.mu.RUnlock()

@@ -14,6 +14,7 @@ import (
 type Tracker struct {
 	mu      sync.RWMutex // guards the fields below, and everything that they point to
 	records map[XR]*record
+	serial  uint64 // of the newest record
 	index   index
 }
 
@@ -104,7 +105,8 @@ func (t *Tracker) Forget(xr XR) {
 func (t *Tracker) recordLocked(xr XR) *record {
 	rec := t.records[xr]
 	if rec == nil {
-		rec = &record{xr: xr, links: map[use]*link{}}
+		t.serial++
+		rec = &record{xr: xr, serial: t.serial, links: map[use]*link{}}
 		t.records[xr] = rec
 	}
 	return rec
