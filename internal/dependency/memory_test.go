@@ -5,6 +5,7 @@ package dependency
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"runtime"
 	"strconv"
@@ -58,7 +59,10 @@ func TestChurnTakesNoMemory(t *testing.T) {
 
 	before := heapBytes()
 	tracker := NewTracker()
-	heap := func() int64 { return heapBytes() - before }
+	heap := func() int64 {
+		rebuildMaps(tracker)
+		return heapBytes() - before
+	}
 	var present []XR
 	for range xrs {
 		present = append(present, XR{Namespace: text(), Name: text()})
@@ -84,4 +88,16 @@ func TestChurnTakesNoMemory(t *testing.T) {
 		t.Errorf("after %d generations the tracker takes %d bytes, before them %d", generations, now, settled)
 	}
 	runtime.KeepAlive(tracker)
+}
+
+// rebuildMaps copies the contents of the large maps into new ones. Deletions leave tombstones in a Go
+// map, for which it can double a table although its length is constant. When that happens depends on
+// the map's random hash seed, and it would look like a leak.
+func rebuildMaps(tracker *Tracker) {
+	tracker.records = maps.Collect(maps.All(tracker.records))
+	for _, kind := range tracker.index {
+		kind.entries = maps.Collect(maps.All(kind.entries))
+		kind.byLabel = maps.Collect(maps.All(kind.byLabel))
+		kind.linksByRecord = maps.Collect(maps.All(kind.linksByRecord))
+	}
 }
