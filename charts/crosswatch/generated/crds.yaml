@@ -3242,12 +3242,6 @@ spec:
                   from SharedWatches.
                 format: int64
                 type: integer
-              trackerBytes:
-                description: |-
-                  TrackerBytes is the approximate memory usage of all dependency trackers. Set only on the
-                  "cluster" object.
-                format: int64
-                type: integer
               watches:
                 description: Watches counts the watches that the references need.
                 properties:

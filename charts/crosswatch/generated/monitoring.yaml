@@ -2140,7 +2140,7 @@ data:
           "id": 24,
           "type": "timeseries",
           "title": "Memory",
-          "description": "Resident memory, live heap and memory limit per replica, and the size of the dependency trackers.",
+          "description": "Resident memory, live heap and memory limit per replica.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -2203,15 +2203,6 @@ data:
               },
               "expr": "go_gc_gomemlimit_bytes{job=\"crosswatch\"} < 1e15",
               "legendFormat": "{{pod}} limit"
-            },
-            {
-              "refId": "D",
-              "datasource": {
-                "type": "prometheus",
-                "uid": "${datasource}"
-              },
-              "expr": "sum(crosswatch_tracker_bytes)",
-              "legendFormat": "references"
             }
           ]
         },
