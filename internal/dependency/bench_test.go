@@ -313,7 +313,7 @@ func BenchmarkMemory(b *testing.B) {
 			return float64(fresh) / references
 		})
 		if measured {
-			fmt.Printf("figure tracker_growth_%d=%.4g bytes/reference\n", xrs, grown)
+			fmt.Printf("figure tracker_churn_%d=%.4g bytes/reference\n", xrs, grown)
 		}
 	}
 }
