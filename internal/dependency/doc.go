@@ -27,11 +27,11 @@
 // succeeded, or else with Fail. An XR's record has three generations, each with the dependencies of
 // one reconcile. The calls change them as follows:
 //
-//	                 succeeded        failed            current
-//	Require, Depend  kept             kept              grows
-//	Track            its arguments    emptied           emptied
-//	Fail             kept             the old current   emptied
-//	Forget           emptied          emptied           emptied
+//	Call            | succeeded     | failed          | current
+//	Require, Depend | kept          | kept            | grows
+//	Track           | its arguments | emptied         | emptied
+//	Fail            | kept          | the old current | emptied
+//	Forget          | emptied       | emptied         | emptied
 //
 // A reference is live, and visible to every search, while any generation has it. A failed reconcile
 // thus keeps its own dependencies and those of the last success, so a change to either retries the
