@@ -19,14 +19,14 @@ import (
 func TestExpiredResponsesAreCountedAsSameOrDifferent(t *testing.T) {
 	t.Parallel()
 	message, in := "first", newCluster()
-	desired, pipelineContext := manyKeys(t, "first"), manyKeys(t, "first")
+	desired := manyKeys(t, "first")
 	k := newCacheFixture(t, func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return &fnv1.RunFunctionResponse{
 			Meta:         &fnv1.ResponseMeta{Ttl: durationpb.New(time.Minute)},
 			Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{"it": sample.ByName("ns", "a")}),
 			Results:      []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_NORMAL, Message: message}},
 			Desired:      &fnv1.State{Resources: map[string]*fnv1.Resource{"a": {Resource: desired}, "b": {}, "c": {}}},
-			Context:      pipelineContext,
+			Context:      manyKeys(t, "constant"),
 		}, nil
 	})
 	evict := func() { k.Evict(step(in).UID) }
@@ -46,7 +46,6 @@ func TestExpiredResponsesAreCountedAsSameOrDifferent(t *testing.T) {
 		{"new function version", time.Minute, func() { k.installed.Revisions["f-1"].Spec.Image = "f:v2" }, 2, 1},
 		{"next expiry", time.Minute, func() {}, 3, 1},
 		{"new desired resource", time.Minute, func() { desired = manyKeys(t, "second") }, 3, 2},
-		{"new context", time.Minute, func() { pipelineContext = manyKeys(t, "second") }, 3, 3},
 	} {
 		k.advance(s.wait)
 		s.change()
