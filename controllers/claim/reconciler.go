@@ -240,7 +240,9 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 	case isOutdated(err):
 		outcome.Result = "outdated"
 		outcome.Aborted = true
-		return reconcile.Result{RequeueAfter: max(patch.RetryDelay, s.handle.Circuit().Wait)}, nil
+		// The claim keeps its priority and its fan-out, which its write passes on to the XR.
+		s.handle.Postpone(max(patch.RetryDelay, s.handle.Circuit().Wait))
+		return reconcile.Result{}, nil
 	case apierror.IsWatchStarting(err):
 		outcome.Result = "waiting"
 		outcome.Aborted = true

@@ -677,8 +677,8 @@ func TestReconcileConflicts(t *testing.T) {
 			if got := err == nil; got != tc.quiet {
 				t.Errorf("%s Error: %v", tc.reason, err)
 			}
-			if got := result.RequeueAfter == conflictRetryDelay; got != tc.quiet {
-				t.Errorf("%s Result: %+v", tc.reason, result)
+			if got := result.IsZero() && f.postponed == conflictRetryDelay; got != tc.quiet {
+				t.Errorf("%s Result: %+v, postponed by %s", tc.reason, result, f.postponed)
 			}
 			if got := findCondition(f.app().Conditions(), commonv1.TypeSynced) != nil; got != tc.status {
 				t.Errorf("%s Conditions: %v", tc.reason, f.app().Conditions())

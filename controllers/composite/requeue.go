@@ -87,7 +87,10 @@ func retry(handle reconcileHandle, results *model.Results, o report.Outcome) (_ 
 	case needsBackoff && o.Ending != report.Unreadable:
 		return reconcile.Result{}, true, o.Err
 	case o.Ending == report.Outdated:
-		return reconcile.Result{RequeueAfter: max(conflictRetryDelay, handle.Circuit().Wait)}, true, nil
+		// The XR keeps its fan-out. An XRD upgrade outdates all running reconciles, and as retries they would
+		// delay the deadlines of other XRs.
+		handle.Postpone(max(conflictRetryDelay, handle.Circuit().Wait))
+		return reconcile.Result{}, true, nil
 	}
 	// NotFound may be spurious. If it is not, a delete event arrives before this requeue.
 	return fallbackRequeue(), o.Ending == report.NotFound || results.DeleteNotFound, nil

@@ -21,7 +21,7 @@ func (r *Reconcile) CallPriority() priority.Level { return r.controller.queue.Ca
 // FirstStart returns when the reconcile started or, after Postpone, when its first attempt did.
 func (r *Reconcile) FirstStart() time.Time { return r.controller.queue.FirstStart(r.key) }
 
-// Postpone repeats the reconcile with the same priority, at the next event or after the delay.
+// Postpone repeats the reconcile with the same priority and fan-out, at the next event or after the delay.
 func (r *Reconcile) Postpone(delay time.Duration) { r.controller.queue.Postpone(r.key, delay) }
 
 // SetDeadline requests a bulk reconcile after the delay, in addition to the reconcile's result. An

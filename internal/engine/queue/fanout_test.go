@@ -96,3 +96,16 @@ func TestWritesBelongToTheFanOutThatStartedTheReconcile(t *testing.T) {
 		}
 	})
 }
+
+func TestPostponedXRDoesNotDelayADeadline(t *testing.T) {
+	withQueue(t, Config{Workers: 1}, func(f *fixture) {
+		f.notify(release, "postponed", "r0", "r1", "r2")
+		f.expect("postponed")
+		f.Postpone(keyOf("postponed"), 0)
+		f.Done(requestOf("postponed"))
+		f.expect("r0")
+		f.Add(requestOf("deadline"))
+		f.Done(requestOf("r0"))
+		f.expectOneByOne("r1", "deadline", "r2", "postponed")
+	})
+}

@@ -379,8 +379,8 @@ func (q *Queue) MarkReady(key types.NamespacedName) {
 }
 
 // Postpone repeats the XR's running reconcile at its next event, or else after the delay. The XR
-// keeps its priority and its deadline, and needs the same turn again. A routine event cannot delay it
-// further.
+// keeps its priority, its fan-out and its deadline, and needs the same turn again. A routine event
+// cannot delay it further.
 func (q *Queue) Postpone(key types.NamespacedName, delay time.Duration) {
 	q.withRunning(key, func(it *item) {
 		again := it.running.request
