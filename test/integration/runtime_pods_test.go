@@ -28,8 +28,9 @@ import (
 
 const annotationRestartedAt = "kubectl.kubernetes.io/restartedAt"
 
+// The test is serial, because it counts reconciles, and another test's ProtectionPolicy enqueues all XRs.
 func TestOnlyChangedPodTemplateReconcilesSyncedXRs(t *testing.T) {
-	env := framework.Parallel(t)
+	env := framework.New(t)
 	// Each reconcile of "uncached" calls the function. One of "cached" does so only after an eviction.
 	server := env.ServeFunction("pods", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
