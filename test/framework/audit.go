@@ -19,8 +19,8 @@ import (
 
 // ExpectForbidden declares that the test makes the operator request a resource without permission.
 func (env *Env) ExpectForbidden(resource string) {
-	env.Cluster.forbiddenMu.Lock()
-	defer env.Cluster.forbiddenMu.Unlock()
+	env.Cluster.mu.Lock()
+	defer env.Cluster.mu.Unlock()
 	env.Cluster.expectedForbidden.Insert(resource)
 }
 

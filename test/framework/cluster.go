@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -70,7 +72,8 @@ type Cluster struct {
 
 	simulation        *simulation            // nil on a real server
 	expectedForbidden sets.Set[string]       // resource names
-	forbiddenMu       sync.Mutex             // guards expectedForbidden while tests run
+	failedTests       []string               // names of the failed tests that called New
+	mu                sync.Mutex             // guards expectedForbidden and failedTests while tests run
 	binary            func() (string, error) // builds the operator on first use
 }
 
@@ -90,6 +93,16 @@ func (c *Cluster) Await(ctx context.Context, obj client.Object, ok func() bool) 
 		return fmt.Errorf("cannot wait for %T %s: %w", obj, obj.GetName(), err)
 	}
 	return nil
+}
+
+// recordResult remembers the test's name if it has failed.
+func (c *Cluster) recordResult(t *testing.T) {
+	t.Helper()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if t.Failed() && !slices.Contains(c.failedTests, t.Name()) {
+		c.failedTests = append(c.failedTests, t.Name())
+	}
 }
 
 // RestartGarbageCollector makes the garbage collector discover new kinds. The simulated one needs no restart.
@@ -144,7 +157,8 @@ func run(m *testing.M, o Options) (err error) {
 		}
 	}
 	if m.Run() != 0 {
-		err = errors.New("tests failed")
+		// The operator's log can separate a failure from the end of the output by thousands of lines.
+		err = fmt.Errorf("tests failed: %s", strings.Join(shared.failedTests, ", "))
 	}
 	if o.Teardown != nil {
 		err = errors.Join(err, o.Teardown())

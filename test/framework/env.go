@@ -53,6 +53,7 @@ func New(t *testing.T) *Env {
 		for _, o := range env.Operators {
 			o.Stop()
 		}
+		cluster.recordResult(t)
 	})
 	if cluster.AuditLog.Path != "" || cluster.IsSimulated() {
 		var err error
