@@ -148,9 +148,10 @@ type Surroundings struct {
 	Definitions  Definitions
 	GracePeriods map[string]time.Duration
 
-	// Users has the using object of each Usage, followed by its controllers. Bound has the XR of each paused
-	// claim. Both are indexed by the UID of the object in Needs.
-	Users, Bound map[types.UID]Lookup
+	// Users has the using object of each Usage, and Bound the XR of each paused claim. Both are indexed by
+	// the UID of the object in Needs.
+	Users map[types.UID]Lineage
+	Bound map[types.UID]Lookup
 
 	// StillOrphaning has the objects that a default, another field manager or admission keeps orphaning despite
 	// their update. Obstacle is set if the XR must make no other such update.
@@ -178,6 +179,14 @@ type Tree struct {
 type Lookup struct {
 	Objects []*Observation
 	Err     error
+}
+
+// A Lineage lists an object, followed by the controllers and claims between it and the XR.
+type Lineage struct {
+	Lookup
+
+	// ParentGone is true if the last object names a controller or claim that no longer exists.
+	ParentGone bool
 }
 
 // Definitions is a list of XRDs.

@@ -65,10 +65,10 @@ func (s *surveyor) survey(ctx context.Context, needs *model.Needs) (err error) {
 			return err
 		}
 	}
-	s.out.Users = map[types.UID]model.Lookup{}
+	s.out.Users = map[types.UID]model.Lineage{}
 	s.out.Bound = map[types.UID]model.Lookup{}
 	for _, usage := range needs.Usages {
-		s.out.Users[usage.Object.GetUID()] = s.controllers(ctx, model.UsageObject(usage, "by"))
+		s.out.Users[usage.Object.GetUID()] = s.lineage(ctx, model.UsageObject(usage, "by"))
 	}
 	for _, o := range needs.Paused {
 		if ref, isClaim := model.BoundXR(o.Object); isClaim {
@@ -240,22 +240,31 @@ func (s *surveyor) ancestors(ctx context.Context) (found model.Lookup) {
 	return found
 }
 
-// controllers returns an object and its controllers below the XR. An owner that cannot be watched is not an
+// lineage follows an object's controllers and claims up to the XR. An owner that cannot be watched is not an
 // XR, so the search ends there.
-func (s *surveyor) controllers(ctx context.Context, ref dependency.Reference) (found model.Lookup) {
-	for len(found.Objects) < maxOwnerDepth && ref.Name != "" {
+func (s *surveyor) lineage(ctx context.Context, ref dependency.Reference) (found model.Lineage) {
+	var child *unstructured.Unstructured
+	for len(found.Objects) < 2*maxOwnerDepth && ref.Name != "" {
 		o, err := s.read(ctx, ref)
-		if err != nil && !isUnwatchable(err) {
-			found.Err = fmt.Errorf("cannot check whether %s is deleted too: %w", ref, err)
+		if err != nil {
+			if !isUnwatchable(err) {
+				found.Err = fmt.Errorf("cannot check whether %s is deleted too: %w", ref, err)
+			}
+			break
 		}
-		if o == nil {
+		if o == nil || child != nil && !model.Owns(o.Object, child) {
+			found.ParentGone = child != nil
 			break
 		}
 		found.Objects = append(found.Objects, o)
-		if owner := metav1.GetControllerOfNoCopy(o.Object); owner == nil || owner.UID == s.job.XR.GetUID() {
+		child = o.Object
+		ref = model.ParentRef(child)
+		reachedXR := child.GetUID() == s.job.XR.GetUID() || metav1.IsControlledBy(child, s.job.XR)
+		// A PersistentVolume has a claimRef too, but is not deleted with that claim.
+		hasParent := metav1.GetControllerOfNoCopy(child) != nil || model.IsCustom(ref)
+		if reachedXR || !hasParent {
 			break
 		}
-		ref = model.ParentRef(o.Object)
 	}
 	return found
 }

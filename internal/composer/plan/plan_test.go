@@ -97,11 +97,13 @@ type world struct {
 	t       *testing.T
 	xr      xr.XR
 	objects map[string]*unstructured.Unstructured
-	below   map[string][]*model.Observation
-	memory  model.Memory
-	now     time.Time
-	holds   int
-	log     strings.Builder
+	// cache also has the objects that are gone, as a watch that lags does.
+	cache  map[string]*unstructured.Unstructured
+	below  map[string][]*model.Observation
+	memory model.Memory
+	now    time.Time
+	holds  int
+	log    strings.Builder
 }
 
 func (w *world) must(err error) {
@@ -125,6 +127,7 @@ func newWorld(t *testing.T, file string) *world {
 			w.below[name] = append(w.below[name], observationOf(child, w.composed(xr.Of(w.objects[name]), child, w.Below[name][child])))
 		}
 	}
+	w.cache = maps.Clone(w.objects)
 	return w
 }
 
@@ -202,7 +205,7 @@ func (w *world) values(c change) *model.Values {
 }
 
 func (w *world) surroundings(needs *model.Needs, c change) *model.Surroundings {
-	around := &model.Surroundings{Leaving: map[types.UID]model.Tree{}, Users: map[types.UID]model.Lookup{}}
+	around := &model.Surroundings{Leaving: map[types.UID]model.Tree{}, Users: map[types.UID]model.Lineage{}}
 	// An Unready is a nested XR that has never composed.
 	around.Definitions = make(model.Definitions, 1)
 	around.Definitions[0].Spec.Group = "example.org"
@@ -218,8 +221,9 @@ func (w *world) surroundings(needs *model.Needs, c change) *model.Surroundings {
 		around.Remaining.Nodes = append(around.Remaining.Nodes, &model.Node{Observation: o})
 	}
 	for _, usage := range needs.Usages {
-		if name := model.UsageObject(usage, "by").Name; w.objects[name] != nil {
-			around.Users[usage.Object.GetUID()] = model.Lookup{Objects: []*model.Observation{observationOf(name, w.objects[name])}}
+		if name := model.UsageObject(usage, "by").Name; w.cache[name] != nil {
+			user := observationOf(name, w.cache[name])
+			around.Users[usage.Object.GetUID()] = model.Lineage{Lookup: model.Lookup{Objects: []*model.Observation{user}}}
 		}
 	}
 	if c.Unreadable != "" {

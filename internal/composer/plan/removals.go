@@ -148,16 +148,25 @@ func usageObject(usage *model.Observation, side string) string {
 }
 
 // detachUsage removes the labels that mark an undesired Usage as composed. With them, its deletion
-// waits for its using object. They therefore stay while that object, or one of its controllers, is on its way
-// out too, so that the used object outlives it. Other kinds keep the labels, which saves a write.
+// waits for its using object. They therefore stay while that object is on its way out too, so that the used
+// object outlives it. That object can itself outlive the nested XR or claim with which it is deleted.
+// Other kinds keep the labels, which saves a write.
 func (p *planner) detachUsage(o *model.Observation) ([]model.Write, error) {
 	users := p.surroundings.Users[o.Object.GetUID()]
-	isLeaving := func(user *model.Observation) bool {
-		return slices.ContainsFunc(p.Delete, func(o *model.Observation) bool { return o.Object.GetUID() == user.Object.GetUID() })
-	}
-	if !isComposedUsage(o) || slices.ContainsFunc(users.Objects, isLeaving) {
+	if !isComposedUsage(o) || users.ParentGone || slices.ContainsFunc(users.Objects, p.isLeaving) {
 		return nil, nil
 	}
 	labels := map[string]any{v1.LabelComposite: nil, v1.LabelClaimName: nil, v1.LabelClaimNamespace: nil}
 	return []model.Write{{Op: model.Patch, Object: o, Patch: model.MetadataPatch("labels", labels)}}, users.Err
+}
+
+// isLeaving reports whether an object from the cache is a composed resource that the XR does not keep. The
+// XR may have seen on the API server that it is gone, in which case p.Delete no longer has it.
+func (p *planner) isLeaving(cached *model.Observation) bool {
+	same := func(o *model.Observation) bool { return o.Object.GetUID() == cached.Object.GetUID() }
+	if slices.ContainsFunc(p.Delete, same) {
+		return true
+	}
+	isComposed := cached.Name != "" && p.Observed.Controls(cached.Object)
+	return isComposed && !slices.ContainsFunc(p.Observed.Composed, same)
 }
