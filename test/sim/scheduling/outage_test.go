@@ -163,6 +163,30 @@ func TestAllXRsReportALongOutage(t *testing.T) {
 	})
 }
 
+// Each short life of the function renews a few XRs, which must not hide the outage from the others.
+func TestXRsReportAFunctionInACrashLoop(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		if !framework.IsSimulated() {
+			t.Skip("the crash loop takes 20 minutes")
+		}
+		o := newOverload(t, shape{}, 2)
+		o.grow(50, 0)
+		o.setCost(2 * time.Second)
+		began := time.Now().Add(time.Second)
+		for range 4 {
+			<-time.After(10 * time.Second)
+			o.server.Stop()
+			<-time.After(290 * time.Second)
+			o.Must(o.server.Restart())
+		}
+		stale := o.calledBefore(time.Now().Add(-10 * time.Minute))
+		reporting := o.unsynced(began).Difference(o.interrupted())
+		if stale < o.idle/4 || len(reporting) < o.idle/2 {
+			t.Errorf("%d of %d XRs have a response over ten minutes old, and %d have reported the outage", stale, o.idle, len(reporting))
+		}
+	})
+}
+
 // The release calls a new function, which fails from the canary's first renewal on.
 func TestRolloutHaltsIfTheCanaryCannotReachItsFunction(t *testing.T) {
 	t.Parallel()
