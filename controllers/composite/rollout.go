@@ -15,6 +15,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/revision"
@@ -53,13 +54,15 @@ func (h *policyHandler) Update(_ context.Context, e event.UpdateEvent, q policyQ
 	}
 	for _, c := range h.controllers() {
 		if c.Name() == after.Status.Definition {
-			c.EnqueueForChange(rolloutPolicyKind, client.ObjectKeyFromObject(after), affectedByPolicy(c, before, after)...)
+			var fanOut engine.FanOut
+			fanOut.Add(c, affectedByPolicy(c, before, after)...)
+			fanOut.EnqueueForChange(rolloutPolicyKind, client.ObjectKeyFromObject(after))
 		}
 	}
 }
 
 // affectedByPolicy returns the XRs with a new move, and those that follow the stable revision.
-func affectedByPolicy(c runningController, before, after *v1alpha1.RolloutPolicy) (keys []types.NamespacedName) {
+func affectedByPolicy(c *engine.Controller, before, after *v1alpha1.RolloutPolicy) (keys []types.NamespacedName) {
 	for _, move := range after.Status.Moves {
 		same := func(m v1alpha1.RolloutMove) bool { return m.UID == move.UID && m.StartedAt.Equal(&move.StartedAt) }
 		if before.Generation != after.Generation || !slices.ContainsFunc(before.Status.Moves, same) {

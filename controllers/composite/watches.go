@@ -49,10 +49,10 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	if err := selection.IndexRevisions(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
 	}
-	base := enqueuer{client: config.Client, controllers: func() []runningController { return running(config.Engine, engine.RoleComposite) }}
+	base := enqueuer{client: config.Client, controllers: func() []*engine.Controller { return config.Engine.Controllers(engine.RoleComposite) }}
 	withClaims := base
-	withClaims.controllers = func() []runningController {
-		return append(base.controllers(), running(config.Engine, engine.RoleClaim)...)
+	withClaims.controllers = func() []*engine.Controller {
+		return append(base.controllers(), config.Engine.Controllers(engine.RoleClaim)...)
 	}
 
 	err := ctrl.NewControllerManagedBy(mgr).
@@ -114,34 +114,19 @@ func byLabel(label string) handler.EventHandler {
 	})
 }
 
-// runningController is a running XR or claim controller, named after its XRD.
-type runningController interface {
-	Name() string
-	XRs() []*store.Entry
-	EnqueueForChange(kind schema.GroupVersionKind, object types.NamespacedName, xrs ...types.NamespacedName)
-}
-
-func running(e *engine.Engine, role engine.Role) []runningController {
-	controllers := e.Controllers(role)
-	out := make([]runningController, 0, len(controllers))
-	for _, c := range controllers {
-		out = append(out, c)
-	}
-	return out
-}
-
 // enqueuer enqueues XRs across all running XR controllers.
 type enqueuer struct {
 	client      client.Reader
-	controllers func() []runningController
+	controllers func() []*engine.Controller
 }
 
 // An xrFilter selects which XRs of one kind to enqueue. It receives store.Summaries.
 type xrFilter func(*v1.CompositeResourceDefinition, []xr.XR) []types.NamespacedName
 
-// enqueue enqueues the XRs that filter selects, with the given object as the trigger. It skips
-// controllers whose XRD was deleted.
+// enqueue enqueues the XRs that filter selects as one fan-out, with the given object as the trigger. It
+// skips controllers whose XRD was deleted.
 func (e enqueuer) enqueue(ctx context.Context, kind schema.GroupVersionKind, object types.NamespacedName, filter xrFilter) error {
+	var fanOut engine.FanOut
 	for _, c := range e.controllers() {
 		d := &v1.CompositeResourceDefinition{}
 		err := e.client.Get(ctx, types.NamespacedName{Name: c.Name()}, d)
@@ -156,8 +141,9 @@ func (e enqueuer) enqueue(ctx context.Context, kind schema.GroupVersionKind, obj
 		for _, obj := range stored {
 			xrs = append(xrs, xr.New(obj, d.GetScope() == v1.ScopeLegacyCluster))
 		}
-		c.EnqueueForChange(kind, object, filter(d, xrs)...)
+		fanOut.Add(c, filter(d, xrs)...)
 	}
+	fanOut.EnqueueForChange(kind, object)
 	return nil
 }
 
@@ -221,15 +207,11 @@ type heldHandler struct {
 	kind schema.GroupVersionKind
 }
 
-func (h *heldHandler) Reconcile(_ context.Context, req reconcile.Request) (reconcile.Result, error) {
-	for _, c := range h.controllers() {
-		for _, obj := range store.Summaries(c.XRs()) {
-			if x := xr.New(obj, false); x.HasCondition(commonv1.TypeDeletionsHeld) {
-				c.EnqueueForChange(h.kind, req.NamespacedName, keyOf(x))
-			}
-		}
+func (h *heldHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	held := func(_ *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
+		return keysOf(slices.DeleteFunc(xrs, func(x xr.XR) bool { return !x.HasCondition(commonv1.TypeDeletionsHeld) }))
 	}
-	return reconcile.Result{}, nil
+	return reconcile.Result{}, h.enqueue(ctx, h.kind, req.NamespacedName, held)
 }
 
 // definitionHandler enqueues all XRs of an XRD when it changes. Unaffected XRs reconcile without API

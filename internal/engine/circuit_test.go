@@ -118,7 +118,7 @@ func TestEventsOfAnOpenCircuitAreCounted(t *testing.T) {
 		if got := count("Allowed"); got < float64(l.times) {
 			t.Errorf("got %v allowed events, want at least %d", got, l.times)
 		}
-		l.c.EnqueueForChange(configMaps, types.NamespacedName{Name: "composition"}, l.name)
+		editComposition(l.c, l.name)
 		if got := count("HalfOpenAllowed"); got != 1 {
 			t.Errorf("got %v events that bypassed the circuit, want 1", got)
 		}
@@ -187,7 +187,7 @@ func TestOpenCircuitDelaysEvents(t *testing.T) {
 func TestExemptEventsBypassOpenCircuit(t *testing.T) {
 	for name, act := range map[string]func(*loopFixture){
 		"NewRevision": func(l *loopFixture) {
-			l.c.EnqueueForChange(configMaps, types.NamespacedName{Name: "composition"}, l.name)
+			editComposition(l.c, l.name)
 		},
 		"XRDeleted": func(l *loopFixture) { must(l.T, l.Client.Delete(l.T.Context(), l.obj)) },
 	} {
@@ -275,7 +275,7 @@ func TestCircuitChargesOnlyEventTriggeredWrites(t *testing.T) {
 		for range 10 {
 			c.Enqueue(l.name)
 			l.reconcile(obj)
-			c.EnqueueForChange(configMaps, types.NamespacedName{Name: "composition"}, l.name)
+			editComposition(c, l.name)
 			l.reconcile(obj)
 			l.change(obj)
 			l.reconcile()
@@ -300,4 +300,10 @@ func TestBudgetGrowsWithTrackedDependencies(t *testing.T) {
 			l.change(l.contested)
 		}
 	})
+}
+
+func editComposition(c *engine.Controller, xr types.NamespacedName) {
+	var fanOut engine.FanOut
+	fanOut.Add(c, xr)
+	fanOut.EnqueueForChange(configMaps, types.NamespacedName{Name: "composition"})
 }

@@ -22,6 +22,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
 
 // newOfflineEngine returns an engine whose watches never start, so it needs no API server.
@@ -180,7 +181,7 @@ func TestEventWithoutDependentsDecodesNoObject(t *testing.T) {
 		"leaving a selection": {old: entry("other", "blue"), current: entry("other", "red"), decodes: true},
 	} {
 		allocations := testing.AllocsPerRun(10, func() {
-			subscriber{c}.OnEvent(kind, store.Default(kind.GroupKind()), &store.Event{Old: tc.old, Current: tc.current})
+			watchHandler{}.OnEvent([]watch.Subscriber{subscriber{c}}, kind, store.Default(kind.GroupKind()), &store.Event{Old: tc.old, Current: tc.current})
 		})
 		if decodes := allocations >= keys; decodes != tc.decodes {
 			t.Errorf("%s: got %v allocations, want decoding to be %t", name, allocations, tc.decodes)

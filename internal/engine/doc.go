@@ -65,9 +65,9 @@
 //
 //	Engine.mu, Manager.mu, a tracker's lock
 //	Engine.mu, Controller.mu, causes.mu
-//	Queue.mu, the lock of the XR informer's cache
+//	queue.Pool.mu, the lock of the XR informer's cache
 //
-// The queue calls Controller.describe under Queue.mu, so that takes no lock of
-// the engine. forbiddenSet.mu and Writes.mu are leaf locks. None of these locks is held while
-// waiting for a request, a sync or a channel.
+// The queues of all controllers share Pool.mu, and call Controller.describe under it, so that takes
+// no lock of the engine. forbiddenSet.mu and Writes.mu are leaf locks. None of these locks is held
+// while waiting for a request, a sync or a channel.
 package engine

@@ -45,7 +45,7 @@ func TestEventLatencyStartsAtTheDueTime(t *testing.T) {
 			for range 5 {
 				heartbeat := tc.cause
 				heartbeat.at = time.Now()
-				c.trigger(&heartbeat, xr)
+				c.trigger(&heartbeat, 1, xr)
 				<-time.After(11 * time.Second) // No heartbeat coincides with the end of an interval.
 			}
 			<-time.After(time.Hour)
@@ -80,7 +80,7 @@ func TestChangeWaitsUntilAReconcileCompletes(t *testing.T) {
 			c.queue.Done(req)
 		}
 
-		c.trigger(&Cause{at: time.Now()}, xr)
+		c.trigger(&Cause{at: time.Now()}, 1, xr)
 		<-time.After(5 * time.Second)
 		expect("within the objective", Backlog{})
 		<-time.After(time.Second)
@@ -113,7 +113,7 @@ func TestSkipBurstsMakesTheNextEventDueAtOnce(t *testing.T) {
 			c.states[xr] = &objectState{}
 			c.Begin(xr).Finish(Outcome{SkipBursts: skip})
 			start := time.Now()
-			c.trigger(&Cause{owner: xr, forOwner: queue.Progress, at: start}, xr)
+			c.trigger(&Cause{owner: xr, forOwner: queue.Progress, at: start}, 1, xr)
 			req, _ := c.queue.Get()
 			c.queue.Done(req)
 			if got := time.Since(start); got != want {
@@ -137,7 +137,7 @@ func TestEventMayNotBeParkedIfItsXRMustSeeIt(t *testing.T) {
 		c := newQueuedController(t)
 		c.states[xr] = &objectState{}
 		c.Begin(xr).Finish(tc.outcome)
-		if got := c.eventsOf(&tc.cause, []types.NamespacedName{xr})[0].MayPark; got != tc.want {
+		if got := c.eventsOf(&tc.cause, 1, []types.NamespacedName{xr})[0].MayPark; got != tc.want {
 			t.Errorf("%s: got MayPark %t, want %t", name, got, tc.want)
 		}
 	}

@@ -65,18 +65,17 @@ func (s *forbiddenSet) take() []types.NamespacedName {
 	return xrs
 }
 
-// retryForbidden enqueues the XRs that were marked as forbidden.
-func (c *Controller) retryForbidden() {
-	if xrs := c.forbidden.take(); len(xrs) > 0 {
-		c.retry(xrs...)
-	}
+// takeForbidden returns the XRs that were marked as forbidden. The caller must enqueue them.
+func (c *Controller) takeForbidden() []types.NamespacedName {
+	xrs := c.forbidden.take()
+	c.resetBackoff(xrs...)
+	return xrs
 }
 
-// retry enqueues the XRs and resets their backoff, because the API server's authorizer may see a
+// resetBackoff lets forbidden XRs be retried soon, because the API server's authorizer may see a
 // permission change slightly later than the operator.
-func (c *Controller) retry(xrs ...types.NamespacedName) {
+func (c *Controller) resetBackoff(xrs ...types.NamespacedName) {
 	for _, xr := range xrs {
 		c.queue.Forget(reconcile.Request{NamespacedName: xr})
 	}
-	c.Enqueue(xrs...)
 }

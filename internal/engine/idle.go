@@ -5,6 +5,7 @@ package engine
 
 import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // Unfinished returns the number of requests that are due, in a burst or being reconciled, by tenant
@@ -17,6 +18,16 @@ func (e *Engine) Unfinished() map[string]int {
 		}
 	}
 	return byTenant
+}
+
+// Running counts the running reconciles of each controller by the priority with which they started.
+// The counts of different controllers are not taken at the same instant.
+func (e *Engine) Running() map[ID]map[priority.Level]int {
+	running := map[ID]map[priority.Level]int{}
+	for _, c := range e.allControllers() {
+		running[c.id] = c.queue.Running()
+	}
+	return running
 }
 
 // Informers returns the informer of each kind that is readable or is being listed again.

@@ -113,7 +113,8 @@ func (r *Reconcile) Finish(o Outcome) {
 	if o.Forbidden {
 		permissionsChanged := c.forbidden.add(r.key)
 		if permissionsChanged {
-			c.retry(r.key)
+			c.resetBackoff(r.key)
+			c.Enqueue(r.key)
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // Settle is a barrier. It returns once the in-process operators have reconciled the test's XRs,
@@ -152,6 +153,18 @@ func (b *barrier) owns(o metav1.Object) bool {
 	return b.env.Cluster.Operator == nil || slices.ContainsFunc(b.namespaces, func(namespace string) bool {
 		return strings.Contains(o.GetName(), namespace) || v1.TenantOf(o) == namespace
 	})
+}
+
+// RunningReconciles returns Engine.Running of the test's operator, or nil while that restarts.
+func (env *Env) RunningReconciles() map[engine.ID]map[priority.Level]int {
+	engines := runningEngines()
+	if env.Cluster.IsSimulated() {
+		engines = []*engine.Engine{env.Cluster.simulation.operator.Load().engine.Load()}
+	}
+	if len(engines) == 0 || engines[0] == nil {
+		return nil
+	}
+	return engines[0].Running()
 }
 
 func runningEngines() (engines []*engine.Engine) {

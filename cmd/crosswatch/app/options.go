@@ -95,7 +95,7 @@ type Options struct {
 	FunctionMessageLimit int
 	// FunctionCallTimeout limits one function call.
 	FunctionCallTimeout time.Duration
-	// MaxConcurrentReconciles is how many XRs of one kind are reconciled at once.
+	// MaxConcurrentReconciles is how many XRs of one kind are reconciled at once. It also sizes the pool of workers that all kinds share.
 	MaxConcurrentReconciles int
 	// MaxConcurrentApplies is how many composed resources of one XR are applied at once.
 	MaxConcurrentApplies int
@@ -290,7 +290,9 @@ func (o *Options) addLimitFlags(fs *flag.FlagSet) {
 	fs.DurationVar(&o.FunctionCallTimeout, "function-call-timeout", o.FunctionCallTimeout,
 		"Time limit for one function call. A whole pipeline may take five times as long, and at least five minutes.")
 	fs.IntVar(&o.MaxConcurrentReconciles, "max-concurrent-reconciles", o.MaxConcurrentReconciles,
-		"Maximum number of concurrent reconciles per XR kind. Running periodic reconciles do not count when a change needs a worker.")
+		"Maximum number of concurrent reconciles per XR kind. Each kind has one worker for each priority, and borrows the others from a pool "+
+			"of twice this size. A change waits only for reconciles that have started, but slow ones can hold the pool. "+
+			"Running periodic reconciles do not count when a change needs a worker.")
 	fs.IntVar(&o.MaxConcurrentApplies, "max-concurrent-applies", o.MaxConcurrentApplies,
 		"Maximum number of composed resources of one XR that are applied concurrently.")
 }

@@ -62,7 +62,6 @@ func newDepthMetric(provider workqueue.MetricsProvider, name string) depthMetric
 
 func (q *Queue) recordStartLocked(r *run) {
 	m := &q.metrics
-	m.depth.Dec(int(r.priority))
 	m.waited.Observe(r.started.Sub(r.due).Seconds())
 	m.running.Insert(r)
 	if !m.sampling {

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/client-go/util/workqueue"
@@ -18,7 +19,8 @@ import (
 )
 
 const (
-	modelTick = 50 * time.Millisecond
+	modelWorkers = 8
+	modelTick    = 50 * time.Millisecond
 	// lineBound is how long an XR of the model may wait in the main line. It is far below
 	// maxRoutineWait, so that the model notices an event that is parked by mistake.
 	lineBound = maxOvertaken + 3*time.Second
@@ -65,44 +67,146 @@ type model struct {
 	lateRenewals int
 }
 
-func TestQueueMatchesItsModel(t *testing.T) {
-	for seed := range uint64(10) {
-		t.Run(fmt.Sprint("Seed", seed), func(t *testing.T) {
-			backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](modelTick, maxModelBackoff)
-			withQueue(t, Config{Workers: 8, Backoff: backoff}, func(f *fixture) {
-				m := &model{fixture: f, random: rand.New(rand.NewPCG(seed, 0)), xrs: map[string]*modelXR{}}
-				m.names = slices.Concat(numbered("a/", 12), numbered("b/", 6), numbered("a/large", 3), numbered("", 3))
-				for _, name := range m.names {
-					m.xrs[name] = &modelXR{}
-				}
-				m.active = len(m.names)
-				for _, name := range numbered("a/idle", 60) {
-					m.names = append(m.names, name)
-					m.xrs[name] = &modelXR{idle: true}
-				}
-				m.run()
+// A processModel runs the models of several Queues that share a Pool.
+type processModel struct {
+	t      *testing.T
+	random *rand.Rand
+	pool   *Pool
+	models []*model
+	// shortages counts the checks at which the Pool was exhausted for changes.
+	shortages int
+}
+
+func TestQueuesMatchTheirModel(t *testing.T) {
+	// One Queue cannot exhaust its Pool. Three share one that is too small for them.
+	for _, tc := range []struct{ queues, workersPerQueue, seeds int }{{1, modelWorkers, 10}, {3, modelWorkers / 2, 3}} {
+		for seed := range tc.seeds {
+			t.Run(fmt.Sprint(tc.queues, "Queues/Seed", seed), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					p := &processModel{t: t, random: rand.New(rand.NewPCG(uint64(seed), 0)), pool: NewPool(tc.workersPerQueue)}
+					for range tc.queues {
+						p.models = append(p.models, p.newModel())
+					}
+					p.run()
+				})
 			})
-		})
+		}
 	}
 }
 
-func (m *model) run() {
+func (p *processModel) newModel() *model {
+	backoff := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](modelTick, maxModelBackoff)
+	f := newFixture(p.t, Config{Workers: modelWorkers, Pool: p.pool, Backoff: backoff})
+	m := &model{fixture: f, random: p.random, xrs: map[string]*modelXR{}}
+	m.names = slices.Concat(numbered("a/", 12), numbered("b/", 6), numbered("a/large", 3), numbered("", 3))
+	for _, name := range m.names {
+		m.xrs[name] = &modelXR{}
+	}
+	m.active = len(m.names)
+	for _, name := range numbered("a/idle", 60) {
+		m.names = append(m.names, name)
+		m.xrs[name] = &modelXR{idle: true}
+	}
+	return m
+}
+
+func (p *processModel) run() {
 	for range 4 * time.Minute / modelTick {
-		m.sendEvent()
-		m.expireResponse()
-		m.tick()
+		for _, m := range p.models {
+			m.sendEvent()
+			p.observe()
+			m.expireResponse()
+			p.observe()
+		}
+		if len(p.models) > 1 && p.random.IntN(200) == 0 {
+			p.restartLast()
+		}
+		p.tick()
 	}
 	for range 3 * turnBound / modelTick {
-		m.tick()
+		p.tick()
 	}
-	if waiting := m.Unfinished(); len(waiting) > 0 {
-		m.t.Errorf("the queue is not idle: %v", waiting)
+	for _, m := range p.models {
+		if waiting := m.Unfinished(); len(waiting) > 0 {
+			p.t.Errorf("a queue is not idle: %v", waiting)
+		}
 	}
-	if m.lateRenewals == 0 {
-		m.t.Error("the renewals had no backlog that could have delayed a change")
+	if borrowed := p.pool.limit.changes.total + p.pool.limit.periodic.total; borrowed != 0 || !p.pool.line.isEmpty() {
+		p.t.Errorf("the idle pool has lent %d workers, or has XRs in line", borrowed)
 	}
-	if m.longWaits == 0 {
-		m.t.Error("no routine event has waited until its limit")
+	if p.models[0].lateRenewals == 0 {
+		p.t.Error("the renewals had no backlog that could have delayed a change")
+	}
+	if p.models[0].longWaits == 0 {
+		p.t.Error("no routine event has waited until its limit")
+	}
+	if wantShortages := len(p.models) > 1; wantShortages != (p.shortages > 0) {
+		p.t.Errorf("the pool was exhausted at %d checks", p.shortages)
+	}
+}
+
+// restartLast replaces a Queue while it has waiting and running XRs.
+func (p *processModel) restartLast() {
+	last := len(p.models) - 1
+	stopped := p.models[last]
+	stopped.ShutDown()
+	for _, name := range stopped.names {
+		if !stopped.xrs[name].endAt.IsZero() {
+			stopped.finish(name, stopped.xrs[name])
+		}
+	}
+	p.models[last] = p.newModel()
+	p.observe()
+}
+
+func (p *processModel) tick() {
+	<-time.After(modelTick)
+	p.observe()
+	for _, m := range p.models {
+		for _, name := range m.names {
+			x := m.xrs[name]
+			if !x.endAt.IsZero() && !time.Now().Before(x.endAt) {
+				m.finish(name, x)
+				p.observe()
+			}
+			if !x.startBy.IsZero() && time.Now().After(x.startBy) {
+				p.t.Fatalf("%s has not started within its bound; it awaits the turn %v", name, x.awaited)
+			}
+		}
+	}
+	p.checkWorkers()
+}
+
+// observe looks at all Queues, because the end of a reconcile can start an XR in any of them.
+func (p *processModel) observe() {
+	for _, m := range p.models {
+		m.observeStarts()
+	}
+}
+
+// checkWorkers checks the bound on running reconciles, and that no XR waits beside a worker that it could use.
+func (p *processModel) checkWorkers() {
+	var changes, periodic int
+	for _, m := range p.models {
+		running := m.Running()
+		changes += running[priority.Urgent] + running[priority.Bulk]
+		periodic += running[priority.Periodic]
+	}
+	p.pool.mu.Lock()
+	defer p.pool.mu.Unlock()
+	queues := len(p.models)
+	if size := p.pool.limit.size; changes > 2*queues+size || periodic > queues+size {
+		p.t.Fatalf("%d changes and %d periodic reconciles run", changes, periodic)
+	}
+	if p.pool.shortageLocked().changes {
+		p.shortages++
+	}
+	for _, m := range p.models {
+		for key, it := range m.items {
+			if it.isInLine() && it.mayStart() {
+				p.t.Fatalf("%s waits although it can start", key)
+			}
+		}
 	}
 }
 
@@ -137,7 +241,6 @@ func (m *model) sendEvent() {
 	m.request(x, d.LatestDue)
 	x.raisedAt = time.Now()
 	m.Notify(keyOf(name), e)
-	m.observeStarts()
 }
 
 // expireResponse spares the XRs with routine events, because a timer would end their wait.
@@ -151,7 +254,6 @@ func (m *model) expireResponse() {
 	x.renews = true
 	x.expectBy(time.Now().Add(renewalBound))
 	m.renew(0, name)
-	m.observeStarts()
 }
 
 // request records a reason to run that is not periodic.
@@ -164,21 +266,6 @@ func (m *model) request(x *modelXR, due time.Time) {
 func (x *modelXR) expectBy(limit time.Time) {
 	if x.awaited == nil && (x.startBy.IsZero() || limit.Before(x.startBy)) {
 		x.startBy = limit
-	}
-}
-
-func (m *model) tick() {
-	<-time.After(modelTick)
-	m.observeStarts()
-	for _, name := range m.names {
-		x := m.xrs[name]
-		if !x.endAt.IsZero() && !time.Now().Before(x.endAt) {
-			m.finish(name, x)
-			m.observeStarts()
-		}
-		if !x.startBy.IsZero() && time.Now().After(x.startBy) {
-			m.t.Fatalf("%s has not started within its bound; it awaits the turn %v", name, x.awaited)
-		}
 	}
 }
 

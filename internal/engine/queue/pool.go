@@ -3,78 +3,56 @@
 
 package queue
 
-import "github.com/crosswatch-io/crosswatch/internal/priority"
+import (
+	"sync"
 
-const (
-	// workersPerIdleWorker limits a tenant's workers to a multiple of the idle ones. Reconciles
-	// cannot be preempted, so some workers must stay idle for tenants that have no requests yet.
-	workersPerIdleWorker = 3
-	// workersPerReservedWorker sets the number of workers that only urgent XRs may use.
-	workersPerReservedWorker = 16
+	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
-// TenantShare returns how many of a controller's workers a single tenant can occupy, rounded down.
-func TenantShare(workers int) int { return workers * workersPerIdleWorker / (workersPerIdleWorker + 1) }
-
-// MaxRunning returns how many reconciles can run at once, and so how many goroutines must call Get.
-// It is reached if changes arrive for all workers while periodic work is using them.
-func (q *Queue) MaxRunning() int { return 2 * q.workers.size }
-
-// A pool counts the workers that run reconciles.
+// A Pool has the workers that the Queues of a process borrow. It is safe for concurrent use.
 //
-// A periodic reconcile can wait for minutes at a function that many controllers share, and cannot be
-// preempted. Urgent and bulk reconciles, which are called changes here, therefore start as if no
-// periodic one were running. Periodic work gets the workers that they leave idle, or else its share.
-type pool struct {
-	size              int
-	changes, periodic usage
-	urgent            int // among the changes
+// It limits no Queue's or tenant's share. A limit would leave each controller only a few workers
+// while the Pool is busy, and each has its own workers in any case.
+type Pool struct {
+	mu sync.Mutex // guards the fields below, and all Queues of the Pool
+	// line has the XRs that are in any line of any Queue.
+	line  line
+	limit limit
 }
 
-// A usage counts running reconciles. The zero value has none.
-type usage struct {
-	total    int
-	byTenant map[string]int
+// NewPool returns a Pool for Queues with that many Config.Workers. It has twice as many, so that one
+// Queue cannot exhaust it.
+func NewPool(workersPerQueue int) *Pool { return &Pool{limit: limit{size: 2 * workersPerQueue}} }
+
+func (p *Pool) hasWorkerLocked(level priority.Level) bool { return p.limit.admits(anyTenant, level) }
+
+// A shortage says for which work the Pool is exhausted.
+type shortage struct{ changes, periodic bool }
+
+func (p *Pool) shortageLocked() shortage {
+	return shortage{changes: !p.hasWorkerLocked(priority.Bulk), periodic: !p.hasWorkerLocked(priority.Periodic)}
 }
 
-// admits reports whether a reconcile of the tenant may take a worker.
-func (p *pool) admits(tenant string, level priority.Level) bool {
-	switch level {
-	case priority.Periodic:
-		share := (p.size + priority.PeriodicShare - 1) / priority.PeriodicShare // rounded up
-		return p.periodic.admits(tenant, max(share, p.size-p.changes.total))
-	case priority.Bulk:
-		reserved := max(0, p.size/workersPerReservedWorker-p.urgent)
-		return p.changes.admits(tenant, p.size-reserved)
-	default:
-		return p.changes.admits(tenant, p.size)
-	}
-}
-
-func (p *pool) count(tenant string, level priority.Level, delta int) {
+func (s shortage) affects(level priority.Level) bool {
 	if level == priority.Periodic {
-		p.periodic.add(tenant, delta)
-		return
+		return s.periodic
 	}
-	p.changes.add(tenant, delta)
-	if level == priority.Urgent {
-		p.urgent += delta
-	}
+	return s.changes
 }
 
-func (u *usage) admits(tenant string, workers int) bool {
-	idle := workers - u.total
-	withinShare := tenant == "" || u.byTenant[tenant] < workersPerIdleWorker*idle
-	return idle > 0 && withinShare
-}
-
-func (u *usage) add(tenant string, delta int) {
-	if u.byTenant == nil {
-		u.byTenant = map[string]int{}
-	}
-	u.total += delta
-	u.byTenant[tenant] += delta
-	if u.byTenant[tenant] == 0 {
-		delete(u.byTenant, tenant)
+// lendLocked starts XRs in the order of the Pool's line, after a worker was returned during a shortage.
+//
+// Work that the shortage did not affect waits only for the limits of its Queue, so the lines of that
+// Queue order it. The Pool's line could not: other Queues would use up the starts of its priority and
+// fan-out while those limits hold it back.
+func (p *Pool) lendLocked(s shortage) {
+	lends := func(level priority.Level) bool { return s.affects(level) && p.hasWorkerLocked(level) }
+	for t := p.line.first(lends); t != nil; t = p.line.first(lends) {
+		q := t.queue
+		if q.mustBorrowLocked(t.next.priority) { // A start on an own worker is no share of the Pool.
+			p.line.advance(t)
+		}
+		q.serveLocked(t)
+		q.startable.Signal()
 	}
 }

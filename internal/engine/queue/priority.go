@@ -30,7 +30,7 @@ func (it *item) callPriority() priority.Level {
 		return priority.Urgent
 	}
 	level := r.priority
-	blocksGate := r.gate != nil && r.gate.hasChanges()
+	blocksGate := it.gate != nil && it.gate.hasChanges()
 	if blocksGate || r.isPastDeadline() {
 		level = max(level, priority.Bulk)
 	}

@@ -37,20 +37,23 @@ type fixture struct {
 
 func withQueue(t *testing.T, c Config, test func(*fixture)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		c.Describe = func(key types.NamespacedName) Object {
-			return Object{Tenant: key.Namespace, Large: strings.HasPrefix(key.Name, "large")}
+	synctest.Test(t, func(t *testing.T) { test(newFixture(t, c)) })
+}
+
+// newFixture must be called in a bubble.
+func newFixture(t *testing.T, c Config) *fixture {
+	t.Helper()
+	c.Describe = func(key types.NamespacedName) Object {
+		return Object{Tenant: key.Namespace, Large: strings.HasPrefix(key.Name, "large")}
+	}
+	f := &fixture{Queue: New(c), t: t, started: make(chan string, 1000)}
+	t.Cleanup(f.ShutDown)
+	go func() {
+		for req, shutDown := f.Get(); !shutDown; req, shutDown = f.Get() {
+			f.started <- strings.TrimPrefix(req.String(), "/")
 		}
-		f := &fixture{t: t, started: make(chan string, 1000)}
-		f.Queue = New(c)
-		defer f.ShutDown()
-		go func() {
-			for req, shutDown := f.Get(); !shutDown; req, shutDown = f.Get() {
-				f.started <- strings.TrimPrefix(req.String(), "/")
-			}
-		}()
-		test(f)
-	})
+	}()
+	return f
 }
 
 func keyOf(xr string) types.NamespacedName {
@@ -270,8 +273,8 @@ func TestXRsGetTheTurnInTheFairOrder(t *testing.T) {
 
 		f.Done(requestOf("holder"))
 		f.expectOneByOne("new", "promoted", "a/0", "b/0", "a/1")
-		if len(f.gates) > 0 {
-			f.t.Errorf("an idle queue has %d gates", len(f.gates))
+		if !f.gates.isEmpty() {
+			f.t.Errorf("an idle queue has %d gates", len(f.gates.byKey))
 		}
 	})
 }

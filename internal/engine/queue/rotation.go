@@ -27,13 +27,23 @@ func (r *rotation[K, Q]) queue(key K) *Q {
 	return r.byKey[key].Value.(*Q)
 }
 
-// queues yields the least recently served queue first.
+// find returns the key's queue, or nil.
+func (r *rotation[K, Q]) find(key K) *Q {
+	if r.byKey[key] == nil {
+		return nil
+	}
+	return r.byKey[key].Value.(*Q)
+}
+
+// queues yields the least recently served queue first. The caller may remove the current one.
 func (r *rotation[K, Q]) queues() iter.Seq[*Q] {
 	return func(yield func(*Q) bool) {
-		for e := r.order.Front(); e != nil; e = e.Next() {
+		for e := r.order.Front(); e != nil; {
+			next := e.Next()
 			if !yield(e.Value.(*Q)) {
 				return
 			}
+			e = next
 		}
 	}
 }

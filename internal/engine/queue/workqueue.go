@@ -83,7 +83,7 @@ func (q *Queue) Len() (waiting int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, it := range q.items {
-		if it.line != nil {
+		if it.isInLine() {
 			waiting++
 		}
 	}

@@ -265,9 +265,7 @@ func (m *Manager) fail(ctx context.Context, w *watch, resource string, err error
 	if !changed || state == Starting {
 		return
 	}
-	for _, s := range subscribers {
-		s.OnFailed(w.gvk, waiters[s])
-	}
+	m.handler.OnFailed(subscribers, w.gvk, waiters)
 }
 
 // activate publishes a synced informer and notifies subscribers.
@@ -291,7 +289,5 @@ func (m *Manager) activate(w *watch, informer *store.Informer, crd crdRevision) 
 	}
 	m.mu.Unlock()
 
-	for _, s := range subscribers {
-		s.OnSynced(w.gvk, informer, waiters[s])
-	}
+	m.handler.OnSynced(subscribers, w.gvk, informer, waiters)
 }

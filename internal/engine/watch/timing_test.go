@@ -14,7 +14,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
 
@@ -34,7 +33,16 @@ func (stubSubscriber) Joined(schema.GroupVersionKind) {}
 
 func (stubSubscriber) Left(schema.GroupVersionKind) {}
 
-func (stubSubscriber) OnFailed(schema.GroupVersionKind, sets.Set[types.NamespacedName]) {}
+// failureRecorder handles only failures, and keeps the waiters of the last one.
+type failureRecorder struct {
+	Handler
+
+	skipped Waiters
+}
+
+func (r *failureRecorder) OnFailed(_ []Subscriber, _ schema.GroupVersionKind, waiting Waiters) {
+	r.skipped = waiting
+}
 
 // emptyServer responds to every request with 404, or never if hang is set.
 type emptyServer struct {
@@ -57,7 +65,7 @@ func startWatch(t *testing.T, server *emptyServer) *Manager {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := NewManager(Config{Discovery: client, FailureTolerance: time.Hour, Metrics: NewMetrics(nil)})
+	m := NewManager(Config{Discovery: client, Handler: &failureRecorder{}, FailureTolerance: time.Hour, Metrics: NewMetrics(nil)})
 	t.Cleanup(m.Stop)
 	m.SetPolicies(nil)
 	m.Subscribe(stubSubscriber{})
@@ -147,16 +155,6 @@ func TestReconcileThatWaitsAgainAfterATimeoutIsEnqueued(t *testing.T) {
 }
 
 // failureRecorder keeps the XRs that the last failure need not enqueue.
-type failureRecorder struct {
-	stubSubscriber
-
-	skipped sets.Set[types.NamespacedName]
-}
-
-func (r *failureRecorder) OnFailed(_ schema.GroupVersionKind, waiting sets.Set[types.NamespacedName]) {
-	r.skipped = waiting
-}
-
 // A reconcile that waits for a replacement may already have read from the previous informer.
 func TestFailureEnqueuesReconcileThatWaitsForAReplacementInformer(t *testing.T) {
 	for name, tc := range map[string]struct {
@@ -168,8 +166,8 @@ func TestFailureEnqueuesReconcileThatWaitsForAReplacementInformer(t *testing.T) 
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				m, s := startWatch(t, &emptyServer{hang: true}), &failureRecorder{}
-				m.Subscribe(s)
+				m := startWatch(t, &emptyServer{hang: true})
+				s := stubSubscriber{}
 				var recording sync.WaitGroup
 				recording.Go(func() { _, _ = m.Record(t.Context(), s, types.NamespacedName{Name: "xr"}, s.Kind(), func() {}) })
 				synctest.Wait()
@@ -178,8 +176,9 @@ func TestFailureEnqueuesReconcileThatWaitsForAReplacementInformer(t *testing.T) 
 				w.informer = tc.previous
 				m.mu.Unlock()
 				m.fail(t.Context(), w, "widgets", errUnlistable)
-				if recording.Wait(); s.skipped.Len() != tc.wantSkipped {
-					t.Errorf("the failure skips %d XRs, want %d", s.skipped.Len(), tc.wantSkipped)
+				recording.Wait()
+				if skipped := m.handler.(*failureRecorder).skipped[s]; skipped.Len() != tc.wantSkipped {
+					t.Errorf("the failure skips %d XRs, want %d", skipped.Len(), tc.wantSkipped)
 				}
 			})
 		})

@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
+	"github.com/crosswatch-io/crosswatch/internal/engine/queue"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -75,7 +76,7 @@ func New(t *testing.T, cfg *rest.Config, settings ...func(*engine.Config)) *Fixt
 	fx.metrics = prometheus.NewPedanticRegistry()
 	config := engine.Config{
 		Clients: clients, Discovery: disco, Trackers: fx.Trackers, SweepInterval: time.Hour, FailureTolerance: tolerance, Log: logr.Discard(),
-		Breaker: quickBreaker, Metrics: engine.NewMetrics(fx.metrics),
+		Pool: queue.NewPool(Workers), Breaker: quickBreaker, Metrics: engine.NewMetrics(fx.metrics),
 	}
 	for _, set := range settings {
 		set(&config)
@@ -213,12 +214,15 @@ func (fx *Fixture) SetPolicy(policy *store.Policy) {
 	fx.Engine.SetPolicies(store.NewPolicies([]store.Rule{{Kind: ConfigMaps.Kind, Policy: policy}}))
 }
 
+// Workers is the MaxConcurrentReconciles of each controller.
+const Workers = 4
+
 // Options returns the options of a controller that calls require in each reconcile.
 func Options(kind schema.GroupVersionKind, require func(ctx context.Context, c *engine.Controller, xr types.NamespacedName)) engine.ControllerOptions {
 	return engine.ControllerOptions{
 		Kind:                    kind,
 		Hash:                    xr.ChangeHash,
-		MaxConcurrentReconciles: 4,
+		MaxConcurrentReconciles: Workers,
 		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Millisecond, time.Second),
 		Reconciler: func(c *engine.Controller) reconcile.Reconciler {
 			return reconcile.Func(func(ctx context.Context, r reconcile.Request) (reconcile.Result, error) {
