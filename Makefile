@@ -191,7 +191,7 @@ UNIT   := ./api/... ./cmd/... ./controllers/... ./docs ./examples/... ./hack/...
 test-ci test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
 # make test leaves these simulations to .ci/run. race-packages runs the rollouts, and test-ci the others.
-LARGE_FLEETS     := ArrivalAtALeanFleet|ChangeDoesNotWaitForRenewals|SmallChangeDoesNotWait|FanOut(Starts|Delays|Through)|NewXRBecomesReadyDuringAFanOut|PlacingAFleet|.*EndlessAllocations
+LARGE_FLEETS     := ArrivalAtALeanFleet|ChangeDoesNotWaitForRenewals|SmallChangeDoesNotWait|ChangesBorrowBeside|FanOut(Starts|Delays|Through)|NewXRBecomesReadyDuringAFanOut|PlacingAFleet|.*EndlessAllocations
 RANDOM_ROLLOUTS  := PropertiesHoldForAnyOrderOfEvents|RestartAtAnyPointNeverMovesARollout
 LONG_SIMULATIONS := ^Test($(LARGE_FLEETS)|$(RANDOM_ROLLOUTS)|CrashAtEveryWrite)
 

@@ -18,6 +18,7 @@ import (
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -35,6 +36,8 @@ type shape struct {
 	nested bool
 	// gadgets gives each idle XR a managed resource.
 	gadgets bool
+	// shared is the name of a ConfigMap that each idle XR requires, or empty.
+	shared string
 }
 
 // An overload is a platform with the shipped timers, and a fleet of idle XRs that share its function.
@@ -42,10 +45,11 @@ type overload struct {
 	*platform
 	shape
 
-	kinds   []schema.GroupVersionKind
-	tenants []string
-	idle    int // the number of idle XRs
-	slots   chan struct{}
+	kinds        []schema.GroupVersionKind
+	compositions []*v1.Composition // of the kinds
+	tenants      []string
+	idle         int // the number of idle XRs
+	slots        chan struct{}
 
 	mu sync.Mutex // guards the fields below
 	// cost is the duration of a call. It is zero while the fleet grows.
@@ -72,12 +76,13 @@ func newOverload(t *testing.T, s shape, slots int) *overload {
 		o.composition = o.CreateComposition(framework.XTeamKind, framework.Step("platform", nil))
 		o.MergePatch(o.composition, `{"spec":{"writeConnectionSecretsToNamespace":%q}}`, o.Namespace)
 	}
+	o.compositions = []*v1.Composition{o.composition}
 	var names []string
 	for i := 1; i < s.xrds; i++ {
 		names = append(names, fmt.Sprintf("Shared%dApp", i))
 	}
 	for _, kind := range o.DefineKinds(names...) {
-		o.CreateComposition(kind, framework.Step("platform", nil))
+		o.compositions = append(o.compositions, o.CreateComposition(kind, framework.Step("platform", nil)))
 		o.kinds = append(o.kinds, kind)
 	}
 	o.tenants = []string{o.Namespace}
@@ -242,6 +247,9 @@ func (o *overload) grow(size int, cost time.Duration) (expectUnwritten func()) {
 		spec := object{}
 		if o.gadgets {
 			spec["gadget"] = name
+		}
+		if o.shared != "" {
+			spec["settings"] = o.shared
 		}
 		added = append(added, o.member(kind, tenant, name, spec))
 		o.idle++

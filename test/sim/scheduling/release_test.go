@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"fmt"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -24,11 +23,13 @@ import (
 // A largeChange concerns every XR of a fleet. The name is new each time.
 type largeChange func(o *overload, name string)
 
-// release makes each member write its Gadget and its status.
+// release edits the Composition of each kind, and makes each member write its Gadget and its status.
 func (o *overload) release(name string) {
-	framework.Update(o.Env, o.composition, func(c *v1.Composition) {
-		c.Spec.Pipeline[0] = framework.Step(o.FunctionName("platform"), object{"release": name})
-	})
+	for _, composition := range o.compositions {
+		framework.Update(o.Env, composition, func(c *v1.Composition) {
+			c.Spec.Pipeline[0] = framework.Step(o.FunctionName("platform"), object{"release": name})
+		})
+	}
 }
 
 // releaseWithSchema first adds a field to the XRD, so that the operator lists all XRs again.
@@ -47,13 +48,13 @@ func (o *overload) releaseWithSchema(name string) {
 func (o *overload) upgradeFunction(name string) {
 	function := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: o.FunctionName("platform")}}
 	if !framework.IsSimulated() {
-		o.MergePatch(function, `{"metadata":{"annotations":{%q:"%ds"}}}`, pkgv1.AnnotationResponseTTL, 60+o.idle)
+		o.MergePatch(function, `{"metadata":{"annotations":{%q:"%ds"}}}`, pkgv1.AnnotationResponseTTL, 60+o.totalCalls())
 		return
 	}
 	first := &pkgv1.FunctionRevision{}
 	o.Must(o.Client.Get(o.T.Context(), client.ObjectKey{Name: function.Name + "-1"}, first))
 	next := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: function.Name + "-" + name, Labels: first.Labels}, Spec: first.Spec}
-	next.Spec.Revision = int64(o.idle)
+	next.Spec.Revision = int64(o.totalCalls()) // Each upgrade needs a higher one.
 	o.Create(next)
 	next.Status = first.Status
 	o.Must(o.Client.Status().Update(o.T.Context(), next))
@@ -107,10 +108,7 @@ func (o *overload) calledWith(release string) (count int) {
 func (o *overload) awaitValue(value string, xrs ...*unstructured.Unstructured) {
 	o.T.Helper()
 	for _, xr := range xrs {
-		o.await(func() (bool, string) {
-			got := text(o.Get(xr).Object, "status", "value")
-			return strings.HasPrefix(got, value), got
-		})
+		o.await(o.shows(value, xr))
 	}
 }
 
