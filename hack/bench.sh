@@ -12,7 +12,7 @@ list() {
 		platform     WORKLOADS=xrs,ttl,chain,wide,contention,scheduler,provider, locally or on the engine in CLUSTER (20 minutes)
 		chart        A chart and a table of the platform results in the files RESULTS
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)
-		queue        The queue's time for each XR of a fan-out to 100,000 (10 seconds)
+		queue        The queue's time for each XR of a fan-out to 100,000, in one XRD and in 100 (15 seconds)
 		libraries    Cache entries, the JSON scanner and the protobuf encoder, against the libraries that they replace (20 seconds)
 		propagation  The time until one XR reflects a change, against a baseline controller (1 minute)
 		scale        Large selections, wide XRs, and a fleet's memory, CPU at rest and delay of a change, also during a release (45 minutes)

@@ -57,8 +57,8 @@ type fleetShard struct {
 	kinds   []*subject         // one for each XRD, starting with subject
 	op      *monitoredOperator // the latest process
 	samples []fleetSample
-	// releases counts the edits of each Composition.
-	releases int
+	// fanOuts counts the large changes, so that each has a new value.
+	fanOuts int
 }
 
 // measureFleet grows one fleet with the current build, and restarts the operator at each size. The
@@ -73,8 +73,10 @@ func (r *scaleRun) measureFleet(ctx context.Context) error {
 		if err := s.defineKinds(ctx); err != nil {
 			return err
 		}
-		if err := s.createConfigMap(ctx, setting, setting, nil); err != nil {
-			return err
+		for _, name := range []string{setting, shared} {
+			if err := s.createConfigMap(ctx, name, name, nil); err != nil {
+				return err
+			}
 		}
 	}
 	deadline := time.Now().Add(r.fleetLimit)
@@ -157,13 +159,16 @@ func (r *scaleRun) fleetName(name string) string {
 // fleetName qualifies the name with the shard and the size of its part.
 func (s *fleetShard) fleetName(name string) string { return s.scaleRun.fleetName(name) + s.suffix }
 
-// describeXR returns the kind and spec of an XR. The XRs that require the setting have one kind,
-// because a change is urgent if it concerns only a few XRs of each kind.
+// describeXR returns the kind and spec of an XR. The XRs that require the setting have the first kind.
+// With several XRDs, all other XRs require the shared ConfigMap.
 func (s *fleetShard) describeXR(index int) (*subject, map[string]any) {
 	spec := map[string]any{"composes": int64(s.fleetWidth), "fields": int64(s.fleetFields)}
 	if index < settingXRs {
 		spec["requires"] = []any{setting}
 		return s.subject, spec
+	}
+	if len(s.kinds) > 1 {
+		spec["requires"] = []any{shared}
 	}
 	return s.kinds[index%len(s.kinds)], spec
 }
@@ -256,7 +261,12 @@ func (s *fleetShard) measureSize(ctx context.Context, sample *fleetSample) (err 
 	if sample.restarted, err = s.reportMemory(ctx, "restarted"); err != nil {
 		return err
 	}
-	if err := s.measureRelease(ctx, sample); err != nil {
+	if len(s.kinds) > 1 && s.created > settingXRs {
+		if err := s.measureFanOut(ctx, sample, s.sharedChange()); err != nil {
+			return err
+		}
+	}
+	if err := s.measureFanOut(ctx, sample, s.release()); err != nil {
 		return err
 	}
 	if s.fleetOutage > 0 {

@@ -25,6 +25,8 @@ const (
 	// release names the field of the step's input that is copied to the status and to the first
 	// composed resource.
 	release = "release"
+	// shared names the ConfigMap that the XRs of all XRDs require. It is copied like the release.
+	shared = "shared"
 	// composed is the default number of ConfigMaps per XR.
 	composed = 5
 )
@@ -69,8 +71,10 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 		if i == 0 {
 			data["size"] = measure
 		}
-		if value, ok := shown[release]; ok && i == 0 {
-			data[release] = value
+		for _, name := range []string{release, shared} {
+			if value, ok := shown[name]; ok && i == 0 {
+				data[name] = value
+			}
 		}
 		if value, ok := shown[broadcast]; ok {
 			data[broadcast] = value
