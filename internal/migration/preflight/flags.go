@@ -63,7 +63,7 @@ var (
 		"debug":                     "Set --log-level=debug.",
 		"enable-operations":         "A takeover with Helm keeps Operations running. With the replace-crossplane overlay, remove its patch with --enable-operations=false.",
 		"enable-pipeline-inspector": "Set --inspect. See docs/composition/functions.md#inspect-a-pipeline.",
-		"max-reconcile-rate":        "Set --max-concurrent-reconciles if 32 workers per XR kind do not suit you.",
+		"max-reconcile-rate":        "Set --max-concurrent-reconciles if 32 workers per XR kind, from a shared pool of 64, do not suit you.",
 		"poll-interval":             "XRs are reconciled on changes and when a TTL expires. To poll, annotate them with crossplane.io/poll-interval, or lower --sync-interval.",
 		"registry":                  "Name the registry in every package and dependency.",
 	}
