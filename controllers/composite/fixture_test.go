@@ -141,7 +141,7 @@ func (f *fixture) reconcile(t *testing.T) (reconcile.Result, error) {
 	f.deadline = 0
 	f.postponed = 0
 	result, err := f.reconciler.Reconcile(t.Context(), reconcile.Request{NamespacedName: key})
-	if f.deadline > 0 && f.deadline == soonest(f.deadline, result.RequeueAfter) {
+	if f.deadline > 0 && f.deadline <= result.RequeueAfter {
 		result = queue.Requeue(f.deadline, priority.Bulk)
 	}
 	return result, err

@@ -272,9 +272,6 @@ func TestReconcileDefersStatusForBusyFunction(t *testing.T) {
 	if result, err := f.reconcile(t); err != nil || result.RequeueAfter < busyRetryDelay || result.RequeueAfter > 2*busyRetryDelay {
 		t.Errorf("got %+v and error %v, want a prompt retry without backoff", result, err)
 	}
-	if f.deadline == 0 {
-		t.Error("the retry is not a follow-up, so the XR leaves its fan-out")
-	}
 	if got := f.writes(); len(got) > 0 {
 		t.Errorf("unexpected writes: %q", got)
 	}

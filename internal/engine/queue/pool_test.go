@@ -203,6 +203,26 @@ func TestXRsAtGatesBorrowInTheSameOrder(t *testing.T) {
 	})
 }
 
+func TestGatesShareAnOwnWorkerWithTheMainLine(t *testing.T) {
+	withProcess(t, func(p *process) {
+		f := p.addQueue()
+		f.holdTurn("holder")
+		f.yield(release, Turn{}, "t0", "t1", "t2")
+		p.exhaust()
+		f.Done(requestOf("holder"))
+		for i, want := range []string{"t0", "s0", "t1", "s1", "t2"} {
+			_, got := p.takeOne()
+			if got != want {
+				t.Fatalf("%s started, want %s", got, want)
+			}
+			if i == 0 {
+				f.notify(setting, "s0", "s1")
+			}
+			f.Done(requestOf(got))
+		}
+	})
+}
+
 func TestXRAtAClosedGateHoldsUpNoOther(t *testing.T) {
 	withProcess(t, func(p *process) {
 		f := p.addQueue()

@@ -4,6 +4,7 @@
 package queue
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -49,13 +50,19 @@ func (q *Queue) GetWithPriority() (_ reconcile.Request, retryPriority int, shutD
 // serve it. XRs at gates go first, because they have already waited in the main line.
 func (q *Queue) nextLocked() *ticket {
 	t := q.firstAtGatesLocked()
-	if t == nil {
-		t = q.main.first(q.hasWorkerLocked)
+	if t == nil || q.isMainLinesTurnLocked(t.next.priority) {
+		t = cmp.Or(q.main.first(q.hasWorkerLocked), t)
 	}
 	if t != nil {
 		t.line.advance(t)
 	}
 	return t
+}
+
+// isMainLinesTurnLocked makes the gates alternate with the main line while the Queue has only its own
+// worker for the priority. The backlog of a gate would otherwise take every start.
+func (q *Queue) isMainLinesTurnLocked(level priority.Level) bool {
+	return q.gateRanLast[level] && !q.pool.hasWorkerLocked(level)
 }
 
 // serveLocked starts the XR whose ticket a line has chosen, unless it must first be parked or pass a

@@ -38,6 +38,7 @@ func (q *Queue) takeWorkerLocked(it *item) {
 		q.pool.limit.count(anyTenant, r.priority, 1)
 	} else {
 		q.busyOwnWorkers.Insert(r.priority)
+		q.gateRanLast[r.priority] = it.gate != nil
 	}
 }
 
