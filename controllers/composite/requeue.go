@@ -80,11 +80,13 @@ func retry(handle reconcileHandle, results *model.Results, o report.Outcome) (_ 
 		delay := min(busyRetryDelay+time.Since(handle.FirstStart())/4, maxPostponement)
 		handle.Postpone(wait.Jitter(delay, 1))
 		return reconcile.Result{}, true, nil
-	case o.Ending == report.Deferred && needsBackoff:
+	case o.Ending == report.Deferred && needsBackoff && handle.Priority() == priority.Bulk:
 		// The XR keeps its fan-out. A busy function can turn away all XRs of a large change, and as retries
 		// they would delay a small one.
-		handle.FollowUp(wait.Jitter(busyRetryDelay, 1))
+		handle.Postpone(wait.Jitter(busyRetryDelay, 1))
 		return reconcile.Result{}, true, nil
+	case o.Ending == report.Deferred && needsBackoff:
+		return queue.Requeue(wait.Jitter(busyRetryDelay, 1), priority.Bulk), true, nil
 	case o.Ending == report.Deferred:
 		return queue.Requeue(report.StatusGracePeriod, priority.Bulk), true, nil
 	case needsBackoff && o.Ending != report.Unreadable:
