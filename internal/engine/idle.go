@@ -20,10 +20,12 @@ func (e *Engine) Unfinished() map[string]int {
 	return byTenant
 }
 
-// Running counts the running reconciles of each controller by the priority with which they started.
-// The counts of different controllers are not taken at the same instant.
-func (e *Engine) Running() map[ID]map[priority.Level]int {
-	running := map[ID]map[priority.Level]int{}
+// RunningCounts has the running reconciles of each controller, by the priority with which they started.
+type RunningCounts map[ID]map[priority.Level]int
+
+// Running counts the running reconciles. The counts of different controllers are not taken at the same instant.
+func (e *Engine) Running() RunningCounts {
+	running := RunningCounts{}
 	for _, c := range e.allControllers() {
 		running[c.id] = c.queue.Running()
 	}

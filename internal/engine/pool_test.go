@@ -6,6 +6,7 @@ package engine_test
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -63,7 +64,7 @@ func TestControllerReturnsTheWorkersThatItHasBorrowed(t *testing.T) {
 					t.Helper()
 					borrowed := 0
 					for i := range others {
-						borrowed += fx.Engine.Running()[engine.CompositeID(fmt.Sprint(i))][priority.Urgent] - 1
+						borrowed += fx.Engine.Running()[engine.CompositeID(strconv.Itoa(i))][priority.Urgent] - 1
 					}
 					if borrowed != want {
 						t.Errorf("the other controllers have borrowed %d workers, want %d", borrowed, want)
@@ -72,7 +73,7 @@ func TestControllerReturnsTheWorkersThatItHasBorrowed(t *testing.T) {
 				crash := make(chan struct{})
 				startHanging(fx, id, crash)
 				for i := range others {
-					startHanging(fx, engine.CompositeID(fmt.Sprint(i)), nil)
+					startHanging(fx, engine.CompositeID(strconv.Itoa(i)), nil)
 				}
 				expectBorrowed(poolSize - (enginetest.Workers - 1))
 

@@ -18,7 +18,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/priority"
 )
 
 // Settle is a barrier. It returns once the in-process operators have reconciled the test's XRs,
@@ -156,7 +155,7 @@ func (b *barrier) owns(o metav1.Object) bool {
 }
 
 // RunningReconciles returns Engine.Running of the test's operator, or nil while that restarts.
-func (env *Env) RunningReconciles() map[engine.ID]map[priority.Level]int {
+func (env *Env) RunningReconciles() engine.RunningCounts {
 	engines := runningEngines()
 	if env.Cluster.IsSimulated() {
 		engines = []*engine.Engine{env.Cluster.simulation.operator.Load().engine.Load()}

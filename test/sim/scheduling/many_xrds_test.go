@@ -71,7 +71,7 @@ func (o *overload) editNonstop(interval time.Duration, xrs []*unstructured.Unstr
 	})
 }
 
-func total(running map[engine.ID]map[priority.Level]int, level priority.Level) (count int) {
+func total(running engine.RunningCounts, level priority.Level) (count int) {
 	for _, byPriority := range running {
 		count += byPriority[level]
 	}
