@@ -30,20 +30,8 @@ import (
 func compositionValidator(c client.Client, d store.Discovery) validator[v1.Composition] {
 	s := &referenceChecker{client: c, discovery: d}
 	return func(ctx context.Context, composition *v1.Composition) (validationResult, error) {
-		var out validationResult
-		if violations := utilvalidation.IsValidLabelValue(composition.Name); len(violations) > 0 {
-			out.violations = []string{fmt.Sprintf("the Composition's name must be a valid label value to create revisions: %s; create it under a shorter name", violations[0])}
-		}
-		_, ttlErr := pkgv1.ParseResponseTTL(composition.Annotations[pkgv1.AnnotationResponseTTL])
-		_, graceErr := v1.DeletionGracePeriod(composition.Annotations, 0)
-		_, movesErr := xr.ParseMoves(composition.Annotations)
-		for _, err := range []error{ttlErr, graceErr, movesErr} {
-			if err != nil {
-				out.violations = append(out.violations, err.Error())
-			}
-		}
+		out := validationResult{violations: compositionViolations(composition)}
 		if _, err := schema.ParseGroupVersion(composition.Spec.CompositeTypeRef.APIVersion); err != nil {
-			out.violations = append(out.violations, "spec.compositeTypeRef.apiVersion: "+err.Error())
 			return out, nil //nolint:nilerr // reported as a violation
 		}
 		for _, check := range []func(context.Context, *v1.Composition) ([]string, error){s.checkType, s.missingFunctions, s.missingKinds} {
@@ -55,6 +43,24 @@ func compositionValidator(c client.Client, d store.Discovery) validator[v1.Compo
 		}
 		return out, nil
 	}
+}
+
+func compositionViolations(composition *v1.Composition) (violations []string) {
+	if invalid := utilvalidation.IsValidLabelValue(composition.Name); len(invalid) > 0 {
+		violations = []string{fmt.Sprintf("the Composition's name must be a valid label value to create revisions: %s; create it under a shorter name", invalid[0])}
+	}
+	_, ttlErr := pkgv1.ParseResponseTTL(composition.Annotations[pkgv1.AnnotationResponseTTL])
+	_, graceErr := v1.DeletionGracePeriod(composition.Annotations, 0)
+	_, movesErr := xr.ParseMoves(composition.Annotations)
+	for _, err := range []error{ttlErr, graceErr, movesErr} {
+		if err != nil {
+			violations = append(violations, err.Error())
+		}
+	}
+	if _, err := schema.ParseGroupVersion(composition.Spec.CompositeTypeRef.APIVersion); err != nil {
+		violations = append(violations, "spec.compositeTypeRef.apiVersion: "+err.Error())
+	}
+	return violations
 }
 
 // referenceChecker checks the objects and kinds that a Composition references.

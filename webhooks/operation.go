@@ -50,10 +50,17 @@ func (c *operationChecker) checkCronOperation(ctx context.Context, op *opsv1alph
 	return nil, append(warnings, messagesOf(operationspec.ValidateCron(op))...), err
 }
 
+func watchOperationViolations(op *opsv1alpha1.WatchOperation) []string {
+	if _, err := op.Spec.Watch.GroupVersionKind(); err != nil {
+		return []string{err.Error()}
+	}
+	return nil
+}
+
 func (c *operationChecker) checkWatchOperation(ctx context.Context, op *opsv1alpha1.WatchOperation) (violations, warnings []string, err error) {
 	gvk, err := op.Spec.Watch.GroupVersionKind()
 	if err != nil {
-		return []string{err.Error()}, nil, nil //nolint:nilerr // The error is a violation, not a failure of the check.
+		return watchOperationViolations(op), nil, nil //nolint:nilerr // The error is a violation, not a failure of the check.
 	}
 	if warnings, err = c.unusableFunctions(ctx, &op.Spec.OperationTemplate.Spec); err != nil {
 		return nil, nil, err

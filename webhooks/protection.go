@@ -21,10 +21,7 @@ import (
 // kinds that are not served.
 func protectionValidator(mapper meta.RESTMapper) validator[v1alpha1.ProtectionPolicy] {
 	return func(_ context.Context, policy *v1alpha1.ProtectionPolicy) (validationResult, error) {
-		var out validationResult
-		for _, err := range protection.Validate(&policy.Spec) {
-			out.violations = append(out.violations, err.Error())
-		}
+		out := validationResult{violations: protectionViolations(policy)}
 		if len(policy.Spec.Exempt) > 0 {
 			out.warnings = append(out.warnings,
 				"spec.exempt is a standing consent: when a pipeline omits a matching resource, even by mistake, the operator deletes it and its data")
@@ -41,6 +38,10 @@ func protectionValidator(mapper meta.RESTMapper) validator[v1alpha1.ProtectionPo
 		}
 		return out, nil
 	}
+}
+
+func protectionViolations(policy *v1alpha1.ProtectionPolicy) []string {
+	return messagesOf(protection.Validate(&policy.Spec))
 }
 
 // servesNamespacedForm reports whether the kind is served in a group that differs only by ".m.". A

@@ -187,12 +187,12 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 	all := []validated{
 		{
 			v1.GroupVersion.WithResource("compositeresourcedefinitions"),
-			&shardLabelHandler{leases: c.Client, namespace: c.Namespace, clock: c.Clock, next: xrds},
+			&shardLabelHandler{leases: c.Client, namespace: c.Namespace, clock: c.Clock, next: xrds.withLocalCheck(validation.XRDViolations)},
 		},
-		{v1.GroupVersion.WithResource("compositions"), compositionValidator(c.Client, c.Discovery)},
-		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client)},
+		{v1.GroupVersion.WithResource("compositions"), compositionValidator(c.Client, c.Discovery).withLocalCheck(compositionViolations)},
+		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client).withLocalCheck(watchPolicyViolations)},
 		{v1alpha1.GroupVersion.WithResource("rolloutpolicies"), rolloutValidator(c.Client)},
-		{v1alpha1.GroupVersion.WithResource("protectionpolicies"), protectionValidator(c.Client.RESTMapper())},
+		{v1alpha1.GroupVersion.WithResource("protectionpolicies"), protectionValidator(c.Client.RESTMapper()).withLocalCheck(protectionViolations)},
 	}
 	if c.Functions != nil {
 		all = append(all,
@@ -205,7 +205,7 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 		all = append(all,
 			validated{operationsResource, newValidator(checker.checkOperation)},
 			validated{opsv1alpha1.GroupVersion.WithResource("cronoperations"), newValidator(checker.checkCronOperation)},
-			validated{opsv1alpha1.GroupVersion.WithResource("watchoperations"), newValidator(checker.checkWatchOperation)},
+			validated{opsv1alpha1.GroupVersion.WithResource("watchoperations"), newValidator(checker.checkWatchOperation).withLocalCheck(watchOperationViolations)},
 		)
 	}
 	kinds := make([]schema.GroupVersionResource, 0, len(all))

@@ -36,6 +36,20 @@ func newValidator[T any](check func(ctx context.Context, object *T) (violations,
 	}
 }
 
+// withLocalCheck returns a handler that first denies the violations that check finds in the object
+// alone. v fails open when the API server is slow, and would otherwise admit them.
+func (v validator[T]) withLocalCheck(check func(*T) (violations []string)) admission.Handler {
+	local := validator[T](func(_ context.Context, object *T) (validationResult, error) {
+		return validationResult{violations: check(object)}, nil
+	})
+	return admission.HandlerFunc(func(ctx context.Context, req admission.Request) admission.Response {
+		if response := local.Handle(ctx, req); !response.Allowed {
+			return response
+		}
+		return v.Handle(ctx, req)
+	})
+}
+
 // handlerTimeout leaves time to respond before the API server's call times out.
 const handlerTimeout = validationTimeout - 500*time.Millisecond
 

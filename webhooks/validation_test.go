@@ -105,3 +105,31 @@ func TestFailOpenWhenOverloadedOrNotReady(t *testing.T) {
 		t.Errorf("a request was denied before the cache synced: %v", item)
 	}
 }
+
+func TestLocalViolationIsDeniedWithoutARequest(t *testing.T) {
+	for name, tc := range map[string]struct {
+		old, now string // old is empty for a create
+		denied   bool
+	}{
+		"Create":       {now: `{"broken":["a"]}`, denied: true},
+		"Update":       {old: `{}`, now: `{"broken":["a"]}`, denied: true},
+		"BrokenBefore": {old: `{"broken":["a"]}`, now: `{"broken":["a"]}`},
+		"Valid":        {now: `{}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			operation := admissionv1.Create
+			if tc.old != "" {
+				operation = admissionv1.Update
+			}
+			requested := false
+			timesOut := validator[testObject](func(context.Context, *testObject) (validationResult, error) {
+				requested = true
+				return validationResult{}, context.DeadlineExceeded
+			})
+			handler := timesOut.withLocalCheck(func(o *testObject) []string { return o.Broken })
+			if got := handler.Handle(t.Context(), request(operation, tc.old, tc.now)); got.Allowed == tc.denied || requested == tc.denied {
+				t.Errorf("allowed: %t, sent a request: %t, want %t for both", got.Allowed, requested, !tc.denied)
+			}
+		})
+	}
+}

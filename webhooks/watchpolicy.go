@@ -21,10 +21,7 @@ import (
 // policies.
 func watchPolicyValidator(c client.Client) validator[v1alpha1.WatchPolicy] {
 	return func(ctx context.Context, policy *v1alpha1.WatchPolicy) (validationResult, error) {
-		var out validationResult
-		for _, err := range validation.WatchPolicy(policy) {
-			out.violations = append(out.violations, err.Error())
-		}
+		out := validationResult{violations: watchPolicyViolations(policy)}
 		all := &v1alpha1.WatchPolicyList{}
 		if err := c.List(ctx, all); err != nil {
 			return out, fmt.Errorf("cannot list WatchPolicies: %w", err)
@@ -32,6 +29,10 @@ func watchPolicyValidator(c client.Client) validator[v1alpha1.WatchPolicy] {
 		out.warnings = append(unknownKinds(c.RESTMapper(), policy), validation.WatchPolicyOverlaps(policy, all.Items)...)
 		return out, nil
 	}
+}
+
+func watchPolicyViolations(policy *v1alpha1.WatchPolicy) []string {
+	return messagesOf(validation.WatchPolicy(policy))
 }
 
 // unknownKinds returns a warning for each selected kind that the API server does not serve.

@@ -18,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
 // expectAnnotationAdmission sets the annotation in a dry run. It waits for a denial, because the
@@ -58,4 +59,12 @@ func TestInvalidCompositionAnnotationIsDenied(t *testing.T) {
 			expectAnnotationAdmission(env, composition, key, value, valid)
 		}
 	}
+}
+
+func TestInvalidAnnotationIsDeniedWhileTheOperatorsRequestsHang(t *testing.T) {
+	env := framework.New(t)
+	hang := env.Cluster.Operator.Proxy.Inject(faults.Fault{Hang: true, On: func(r faults.Request) bool { return r.Resource == "customresourcedefinitions" }})
+	t.Cleanup(hang.Heal)
+	xrd := framework.XRD(framework.AppKind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
+	expectAnnotationAdmission(env, xrd, v1.AnnotationReconcileMode, "true", false)
 }

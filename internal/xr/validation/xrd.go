@@ -41,15 +41,12 @@ func NewXRDChecker(c client.Client, live client.Reader, api rest.Interface) *XRD
 // Check returns the violations that make the XRD invalid, and warnings for its author. An error
 // means that the check could not be completed.
 func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinition) (violations, warnings []string, err error) {
-	kinds := xcrd.KindsOf(xrd)
-	for _, k := range kinds {
-		if err := k.ValidateNames(); err != nil {
-			return []string{err.Error()}, nil, nil //nolint:nilerr // reported as a violation
-		}
-	}
-	violations = append(unservedVersion(xrd), invalidReconcileMode(xrd)...)
+	violations = XRDViolations(xrd)
 	warnings = slices.Concat(xcrd.OverriddenFields(xrd), unknownSchemaFields(xrd), formerClaims(xrd))
-	for _, k := range kinds {
+	if len(violations) > 0 {
+		return violations, warnings, nil
+	}
+	for _, k := range xcrd.KindsOf(xrd) {
 		kindViolations, kindWarnings, err := c.checkKind(ctx, k)
 		violations = append(violations, kindViolations...)
 		warnings = append(warnings, kindWarnings...)
@@ -58,6 +55,19 @@ func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinit
 		}
 	}
 	return violations, warnings, nil
+}
+
+// XRDViolations returns those violations of Check that need no request.
+func XRDViolations(xrd *v1.CompositeResourceDefinition) []string {
+	for _, k := range xcrd.KindsOf(xrd) {
+		if err := k.ValidateNames(); err != nil {
+			return []string{err.Error()}
+		}
+		if _, err := k.CRD(); err != nil {
+			return []string{MessageCRDNotGenerated(err)}
+		}
+	}
+	return append(unservedVersion(xrd), invalidReconcileMode(xrd)...)
 }
 
 func invalidReconcileMode(xrd *v1.CompositeResourceDefinition) []string {
