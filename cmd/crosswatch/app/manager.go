@@ -4,12 +4,15 @@
 package app
 
 import (
+	"context"
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
@@ -52,7 +55,7 @@ func clientConfig(cfg *rest.Config, requests *transport.Counter) *rest.Config {
 }
 
 // newManager returns a manager that uses identity for leader election.
-func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Monitor, logger logr.Logger, base manager.BaseContextFunc) (ctrl.Manager, error) {
+func newManager(ctx context.Context, cfg *rest.Config, o Options, identity string, monitor *store.Monitor, logger logr.Logger, base manager.BaseContextFunc) (ctrl.Manager, error) {
 	scheme, err := NewScheme()
 	if err != nil {
 		return nil, err
@@ -66,7 +69,11 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 	if err != nil {
 		return nil, err
 	}
+	mapperProvider := func(cfg *rest.Config, httpClient *http.Client) (meta.RESTMapper, error) {
+		return newMapper(ctx, cfg, httpClient, scheme, o)
+	}
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
+		MapperProvider:                      mapperProvider,
 		Scheme:                              scheme,
 		Logger:                              logger,
 		BaseContext:                         base,

@@ -52,7 +52,7 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 		cfg.UserAgent += "/shard-" + string(o.Shard)
 	}
 	readiness := &kubecache.Readiness{}
-	mgr, err := newManager(cfg, o, identity, monitor, logger, readiness.BaseContext(ctx))
+	mgr, err := newManager(ctx, cfg, o, identity, monitor, logger, readiness.BaseContext(ctx))
 	if err != nil {
 		return err
 	}
