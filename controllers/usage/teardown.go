@@ -62,6 +62,9 @@ func (t *teardown) visit(ctx context.Context, target kubeusage.Target, controlle
 	if controller != nil && !metav1.IsControlledBy(obj, controller) {
 		return nil
 	}
+	if t.visited.Len() == 0 && t.isSuccessor(obj) {
+		return nil
+	}
 	t.visited.Insert(obj.GetUID())
 	children, owner := childrenOf(obj)
 	if obj.GetDeletionTimestamp() == nil || len(children) == 0 {
@@ -75,6 +78,16 @@ func (t *teardown) visit(ctx context.Context, target kubeusage.Target, controlle
 		}
 	}
 	return nil
+}
+
+// isSuccessor reports whether the object has replaced the using object since the Usage was deleted, as
+// after a revert. Timestamps have whole seconds, so an object as old as the Usage counts as the original.
+func (t *teardown) isSuccessor(obj metav1.Object) bool {
+	if slices.ContainsFunc(t.usage.OwnerReferences, func(owner metav1.OwnerReference) bool { return owner.UID == obj.GetUID() }) {
+		return false
+	}
+	created := obj.GetCreationTimestamp()
+	return t.usage.CreationTimestamp.Before(&created) && !created.Before(t.usage.DeletionTimestamp)
 }
 
 // visitLeaf counts a resource as pending, unless Usages order its deletion after that of the using

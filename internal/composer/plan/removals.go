@@ -57,6 +57,8 @@ func (p *planner) removals(deletions *model.Deletions, omissions []omission) (st
 		p.wakeIn(model.RetryDelay)
 	}
 	confirmed = p.withoutCredentials(deletions, confirmed)
+	confirmed = slices.DeleteFunc(confirmed, p.awaitsItsUser)
+	needNoConsent = slices.DeleteFunc(needNoConsent, p.awaitsItsUser)
 	return append(steps, p.inWaves(deletions, needNoConsent, confirmed)...)
 }
 
@@ -145,6 +147,16 @@ func isComposedUsage(o *model.Observation) bool {
 func usageObject(usage *model.Observation, side string) string {
 	ref := model.UsageObject(usage, side)
 	return ref.GVK.Kind + "/" + ref.Name
+}
+
+// awaitsItsUser reports whether the object is a Usage whose using object the XR has yet to delete. That
+// deletion can be denied, and then reverted. A Usage that was deleted first would wait for it forever.
+func (p *planner) awaitsItsUser(o *model.Observation) bool {
+	return slices.ContainsFunc(p.surroundings.Users[o.Object.GetUID()].Objects, func(user *model.Observation) bool {
+		return slices.ContainsFunc(p.Delete, func(undesired *model.Observation) bool {
+			return undesired.Object.GetUID() == user.Object.GetUID() && undesired != o && !undesired.IsTerminating()
+		})
+	})
 }
 
 // detachUsage removes the labels that mark an undesired Usage as composed. With them, its deletion

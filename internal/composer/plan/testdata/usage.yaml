@@ -1,4 +1,4 @@
-# A Usage loses its label unless its using object is deleted too.
+# A Usage loses its label unless its using object is deleted too. It is then deleted after that object.
 observed:
   app: {apiVersion: v1, kind: ConfigMap}
   usage: {apiVersion: protection.crossplane.io/v1beta1, kind: Usage, spec: {by: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: app}}}}
@@ -7,3 +7,4 @@ observed:
 reconciles:
 - {desired: {app: {}}}
 - {after: 10s, desired: {app: {}}}
+- {after: 1s, desired: {app: {}}}
