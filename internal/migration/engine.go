@@ -18,14 +18,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/internal/migration/gitops"
 )
 
 const (
 	crossplane = "Crossplane"
 	crosswatch = "Crosswatch"
-
-	argoCD = "Argo CD"
-	flux   = "Flux"
 
 	caSecret       = "crossplane-root-ca"
 	usageWebhook   = "crossplane-no-usages"
@@ -88,17 +87,7 @@ func (e *engine) flag(name string, value bool) bool {
 func (e *engine) enabled() bool { return ptr.Deref(e.core.Spec.Replicas, 0) > 0 }
 
 // gitOpsTool returns the tool that would undo changes to the engine's Deployments, or "".
-func (e *engine) gitOpsTool() string {
-	d := &e.core
-	switch {
-	case d.Labels["helm.toolkit.fluxcd.io/name"] != "", d.Labels["kustomize.toolkit.fluxcd.io/name"] != "":
-		return flux
-	case d.Annotations["argocd.argoproj.io/tracking-id"] != "", d.Labels["argocd.argoproj.io/instance"] != "",
-		slices.ContainsFunc(d.ManagedFields, func(f metav1.ManagedFieldsEntry) bool { return f.Manager == "argocd-controller" }):
-		return argoCD
-	}
-	return ""
-}
+func (e *engine) gitOpsTool() string { return gitops.ToolOf(&e.core) }
 
 // findEngines never searches other namespaces, where a tenant's Deployment can look like an engine.
 func findEngines(ctx context.Context, api client.Reader, namespace string) (map[string]*engine, error) {

@@ -49,8 +49,15 @@ type release struct {
 	Values   fields `json:"config"`
 	Manifest string `json:"manifest"`
 	Method   string `json:"apply_method"`
+	Hooks    []hook `json:"hooks"`
 
 	status string
+}
+
+// A hook is an object of a release that is not in its Manifest. Helm deletes it before it runs the hook again.
+type hook struct {
+	Manifest string   `json:"manifest"`
+	Events   []string `json:"events"`
 }
 
 // releaseSecrets selects the Secrets of a release, whether or not it is archived.

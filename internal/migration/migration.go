@@ -40,8 +40,8 @@ type Options struct {
 	// Helm runs the helm program against the same cluster, and returns its standard output.
 	Helm func(ctx context.Context, stdin []byte, args ...string) ([]byte, error)
 	// Check returns an error to refuse a takeover. It receives what is known of the operator's future
-	// pod, whose first container is the operator.
-	Check func(ctx context.Context, namespace string, operator *corev1.PodSpec) error
+	// pod, whose first container is the operator, and findings to add to its report.
+	Check func(ctx context.Context, namespace string, operator *corev1.PodSpec, found []preflight.Finding) error
 	// Ignore names the checks whose blockers do not stop a rollback.
 	Ignore []string
 	// Out receives findings and progress.

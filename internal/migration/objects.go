@@ -4,6 +4,7 @@
 package migration
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
@@ -31,13 +32,16 @@ type selection struct {
 	// kinds and names are separated by spaces.
 	kinds, names string
 	labels       string
-	// everywhere extends the selection from the engines' namespace to all namespaces.
+	// namespace replaces the engines' namespace, and everywhere extends the selection to all namespaces.
+	namespace  string
 	everywhere bool
 }
 
 var (
 	operatorStatus = selection{apiVersion: "crosswatch.io/v1alpha1", kinds: "DependencyWatchStatus"}
 	definitions    = selection{apiVersion: "apiextensions.crossplane.io/v2", kinds: "CompositeResourceDefinition"}
+
+	customResourceDefinitions = selection{apiVersion: "apiextensions.k8s.io/v1", kinds: "CustomResourceDefinition"}
 )
 
 // each visits the selected objects until visit fails. A kind that is not served has none.
@@ -55,7 +59,7 @@ func (m *migration) each(ctx context.Context, visit func(*unstructured.Unstructu
 func (m *migration) eachOfKind(ctx context.Context, visit func(*unstructured.Unstructured) error, s selection, kind string) error {
 	options := &client.ListOptions{Limit: pageSize, Raw: &metav1.ListOptions{LabelSelector: s.labels}}
 	if !s.everywhere {
-		options.Namespace = m.namespace
+		options.Namespace = cmp.Or(s.namespace, m.namespace)
 	}
 	for {
 		page := &unstructured.UnstructuredList{Object: fields{"apiVersion": s.apiVersion, "kind": kind + "List"}}
@@ -101,9 +105,16 @@ func (m *migration) patching(s selection, patch string) func(context.Context) er
 }
 
 // inCategories selects the objects of the CRDs that have any of the categories.
-func (m *migration) inCategories(ctx context.Context, categories ...string) (all []selection, _ error) {
+func (m *migration) inCategories(ctx context.Context, categories ...string) ([]selection, error) {
+	return m.customKinds(ctx, func(crd *unstructured.Unstructured) bool {
+		return sets.New(texts(crd.Object, "status.acceptedNames.categories")...).HasAny(categories...)
+	})
+}
+
+// customKinds selects the objects of the CRDs that match.
+func (m *migration) customKinds(ctx context.Context, matches func(crd *unstructured.Unstructured) bool) (all []selection, _ error) {
 	err := m.each(ctx, func(crd *unstructured.Unstructured) error {
-		if !sets.New(texts(crd.Object, "status.acceptedNames.categories")...).HasAny(categories...) {
+		if !matches(crd) {
 			return nil
 		}
 		var served string
@@ -117,7 +128,7 @@ func (m *migration) inCategories(ctx context.Context, categories ...string) (all
 			all = append(all, selection{apiVersion: text(crd.Object, "spec.group") + "/" + served, kinds: text(crd.Object, "spec.names.kind"), everywhere: true})
 		}
 		return nil
-	}, selection{apiVersion: "apiextensions.k8s.io/v1", kinds: "CustomResourceDefinition"})
+	}, customResourceDefinitions)
 	return all, err
 }
 

@@ -108,6 +108,9 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 			return Plan{}, err
 		}
 	}
+	if err := r.checkBundled(ctx); err != nil {
+		return Plan{}, err
+	}
 	// A resumed rollback leaves this check to inspectOrRestart, which can start the operator again.
 	if !r.resumed && !r.switched() {
 		err := r.inspect(ctx, r.operatorRuns())
@@ -122,6 +125,27 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 		return r.byCommit(tool), nil
 	}
 	return Plan{Steps: r.reportingOutage(r.steps()), Result: "Crossplane is in control."}, nil
+}
+
+// checkBundled prints what the switch of charts would delete, and refuses if that is certain.
+func (r *rollback) checkBundled(ctx context.Context) error {
+	const check = "Release"
+	hazards, err := r.findBundled(ctx)
+	if err != nil {
+		return err
+	}
+	var plan handback.Plan
+	for _, h := range hazards {
+		finding := handback.Finding{Severity: handback.Warning, Check: check, Message: h.message, Remedy: h.remedy}
+		if h.refuses && !slices.Contains(r.Ignore, check) {
+			finding.Severity = handback.Blocker
+		}
+		for _, finding.Object = range h.objects {
+			plan.Findings = append(plan.Findings, finding)
+		}
+	}
+	r.show(plan)
+	return plan.Refusal()
 }
 
 func (r *rollback) steps() []Step {
@@ -261,6 +285,9 @@ func (r *rollback) targetCrossplane(ctx context.Context) error {
 	}
 	source, err := r.latest(ctx, releaseSecrets(r.sourceRelease()))
 	if err != nil {
+		return err
+	}
+	if err := r.checkNoUmbrella(source); err != nil && r.from.gitOpsTool() == "" {
 		return err
 	}
 	// If Crosswatch has no release, only Crossplane's has the values.

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/crosswatch-io/crosswatch/internal/migration/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 )
 
@@ -39,7 +40,7 @@ func Takeover(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 	}
 	// XRs and Compositions can change between an interruption and the next run.
 	if !m.switched() {
-		if err := m.Check(ctx, m.namespace, m.target.pod); err != nil {
+		if err := m.Check(ctx, m.namespace, m.target.pod, nil); err != nil {
 			return Plan{}, err
 		}
 	}
@@ -91,6 +92,9 @@ func (m *migration) targetCrosswatch(ctx context.Context) error {
 		return fmt.Errorf("no Secret in namespace %s contains Crossplane's Helm release: see \"Without Helm\" in docs/migrate/replace-crossplane.md", m.namespace)
 	case source.status != "deployed":
 		return fmt.Errorf("a rollback could not restore Helm release %s, which is %s: repair it with helm upgrade or helm rollback", source.Name, source.status)
+	}
+	if err := m.checkNoUmbrella(source); err != nil {
+		return err
 	}
 	values, err := m.crosswatchValues(source.Values)
 	if err != nil {
@@ -152,8 +156,17 @@ func (m *migration) takeoverByCommit(ctx context.Context) (Plan, error) {
 	if err != nil {
 		return Plan{}, err
 	}
-	if err := m.Check(ctx, m.namespace, &corev1.PodSpec{Containers: []corev1.Container{{Args: texts(values, "args")}}}); err != nil {
+	hazards, err := m.findBundled(ctx)
+	if err != nil {
 		return Plan{}, err
+	}
+	operator := &corev1.PodSpec{Containers: []corev1.Container{{Args: texts(values, "args")}}}
+	if err := m.Check(ctx, m.namespace, operator, takeoverFindings(hazards)); err != nil {
+		return Plan{}, err
+	}
+	commit := takeoverCommits[m.from.gitOpsTool()]
+	if len(hazards) > 0 {
+		commit += "\nKeep the objects that are listed under [release] above. With an umbrella chart, first read\n" + umbrellaGuide + "."
 	}
 	pod := m.from.core.Spec.Template.Spec.DeepCopy()
 	pod.Containers[0].Image = m.Image
@@ -161,18 +174,30 @@ func (m *migration) takeoverByCommit(ctx context.Context) (Plan, error) {
 		ByCommit: true,
 		Steps:    []Step{m.imageStep(pod, "--version")},
 		Result: fmt.Sprintf("%s\nKeep the namespace and your values, except for the image, and set these:\n\n%s\nSee docs/operate/gitops.md#replace-crossplane.",
-			takeoverCommits[m.from.gitOpsTool()], document),
+			commit, document),
 	}, nil
 }
 
+func takeoverFindings(hazards []hazard) (found []preflight.Finding) {
+	for _, h := range hazards {
+		problem := preflight.Problem{Severity: preflight.Warning, Check: preflight.CheckRelease, Message: h.message, Fix: h.remedy}
+		if h.refuses {
+			problem.Severity = preflight.Blocker
+		}
+		found = append(found, preflight.Finding{Problem: problem, Objects: h.objects})
+	}
+	return found
+}
+
 var takeoverCommits = map[string]string{
-	argoCD: `Argo CD manages Crossplane. Do not delete or rename its Application. In one commit, change the source
+	gitops.ArgoCD: `Argo CD manages Crossplane. Do not delete or rename its Application. In one commit, change the source
 to Crosswatch's chart, set the sync option ServerSideApply=true, and enable pruning without PruneLast.`,
-	flux: `Flux manages Crossplane. Do not delete or rename its HelmRelease. First commit these values:
+	gitops.Flux: `Flux manages Crossplane. Do not delete or rename its HelmRelease. First commit these values:
 
 replicas: 0
 rbacManager: {replicas: 0}
 secrets: {customAnnotations: {helm.sh/resource-policy: keep, kustomize.toolkit.fluxcd.io/prune: disabled}}
 
-When Crossplane's pods are gone, remove them and change the chart to Crosswatch's in a second commit.`,
+Wait until the HelmRelease is Ready with those values, and Crossplane's pods are gone. Then remove the
+values and change the chart to Crosswatch's, in a second commit.`,
 }

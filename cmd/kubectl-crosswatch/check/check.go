@@ -29,12 +29,13 @@ type command struct {
 }
 
 // NewCommand returns the check command.
-func NewCommand(o *cli.Options) *cobra.Command { return ForTakeover(o, nil) }
+func NewCommand(o *cli.Options) *cobra.Command { return ForTakeover(o, nil, nil) }
 
 // ForTakeover is like NewCommand, but leaves out the notes and the number of XRs. It does not
-// report the settings that successor, the operator's future pod, already has.
-func ForTakeover(o *cli.Options, successor *corev1.PodSpec) *cobra.Command {
-	c := &command{Options: o, preflight: preflight.Options{Successor: successor}}
+// report the settings that successor, the operator's future pod, already has. It adds the
+// takeover's own findings to the report.
+func ForTakeover(o *cli.Options, successor *corev1.PodSpec, found []preflight.Finding) *cobra.Command {
+	c := &command{Options: o, preflight: preflight.Options{Successor: successor, Found: found}}
 	cmd := &cobra.Command{
 		Use:   "check",
 		Short: "Report what would block a migration from Crossplane, or behave differently",

@@ -200,7 +200,7 @@ func TestTakeoverReportsOnlySettingsThatItDoesNotCarryOver(t *testing.T) {
 func TestTakeoverOmitsNotesButNoFindingAboutData(t *testing.T) {
 	output := func(files ...string) (string, error) {
 		var out bytes.Buffer
-		cmd := ForTakeover(cli.NewOptions(genericiooptions.IOStreams{Out: &out}), &corev1.PodSpec{Containers: []corev1.Container{{}}})
+		cmd := ForTakeover(cli.NewOptions(genericiooptions.IOStreams{Out: &out}), &corev1.PodSpec{Containers: []corev1.Container{{}}}, nil)
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.SetArgs([]string{"--kubeconfig", os.DevNull, "--server", fixture{files: files}.serve(t)})
 		err := cmd.ExecuteContext(t.Context())

@@ -61,8 +61,9 @@ func (c *command) printFinding(b *strings.Builder, f preflight.Finding) {
 	severity := strings.ToUpper(string(f.Severity))
 	b.WriteString(c.Colorize(colors[f.Severity], severity))
 	wrap(b, len(severity), "  ", fmt.Sprintf("[%s] %s", f.Check, f.Message))
+	printsAll := c.output == "wide" || f.Check == preflight.CheckRelease // Only a takeover runs that check.
 	for i, object := range f.Objects {
-		if i == maxObjects && c.output != "wide" {
+		if i == maxObjects && !printsAll {
 			hint := "-o wide"
 			if c.preflight.Successor != nil {
 				hint = "kubectl crosswatch check " + hint

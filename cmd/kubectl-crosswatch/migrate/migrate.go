@@ -188,7 +188,7 @@ func (c *command) helm(ctx context.Context, stdin []byte, args ...string) ([]byt
 }
 
 // check runs the check and rehearse commands with the operator's future settings.
-func (c *command) check(ctx context.Context, namespace string, operator *corev1.PodSpec) error {
+func (c *command) check(ctx context.Context, namespace string, operator *corev1.PodSpec, found []preflight.Finding) error {
 	operatorArgs := operator.Containers[0].Args
 	var ignore, objects []string
 	for _, name := range c.ignore {
@@ -203,7 +203,7 @@ func (c *command) check(ctx context.Context, namespace string, operator *corev1.
 	}
 	where := "--crossplane-namespace=" + namespace
 	fmt.Fprintln(c.Out, "Checking the cluster.")
-	if err := runCommand(ctx, check.ForTakeover(c.Options, operator), where, "--ignore="+strings.Join(ignore, ",")); err != nil {
+	if err := runCommand(ctx, check.ForTakeover(c.Options, operator, found), where, "--ignore="+strings.Join(ignore, ",")); err != nil {
 		return refusal("check", err)
 	}
 	fmt.Fprintln(c.Out, "Rehearsing the takeover.")

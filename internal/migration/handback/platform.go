@@ -17,6 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/migration/gitops"
 )
 
 func (in *inspection) checkDefinition(xrd *v1.CompositeResourceDefinition) {
@@ -45,6 +46,12 @@ func (in *inspection) checkCompositions() {
 		if policy := c.Spec.DeletionPolicy; policy != "" && policy != v1.DeletionBackground && !in.DeletionPolicies {
 			in.add(Warning, "DeletionPolicy", subject, fmt.Sprintf("Crossplane would ignore its deletion policy %s when an XR is deleted.", policy),
 				"Order the deletions with Usages, or run Crossplane 2.5 with --enable-function-controlled-deletion.")
+		}
+		hasNewFields := c.Spec.DeletionPolicy != "" || c.Spec.UnusedRevisionHistoryLimit != nil
+		if tool := gitops.ToolOf(&c); tool != "" && hasNewFields && !in.DeletionPolicies {
+			in.add(Warning, "UnknownField", subject,
+				"Crossplane 2.3 and 2.4 lack the fields deletionPolicy and unusedRevisionHistoryLimit, so "+tool+" would stop syncing these Compositions.",
+				"Unless you return to 2.5, first remove those fields from Git, and wait for the sync. See docs/operate/gitops.md#return-to-crossplane.")
 		}
 	}
 	for _, r := range in.revisions {

@@ -17,6 +17,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/rest"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -38,6 +39,8 @@ type Options struct {
 	// Successor is the operator's future pod, if a takeover has rendered it. The settings that it
 	// shares with Crossplane's pod need no action, so they are not reported.
 	Successor *corev1.PodSpec
+	// Found has the findings of a takeover, which the report includes.
+	Found []Finding
 }
 
 // checker holds the state of one run. It is not safe for concurrent use.
@@ -81,6 +84,9 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) (*Report, error) {
 		return nil, fmt.Errorf("the check was interrupted: %w", err)
 	}
 
+	for _, f := range o.Found {
+		c.findings[f.Problem] = sets.New(f.Objects...)
+	}
 	report := c.report(o.Ignore)
 	report.CrossplaneVersion = c.crossplane.version
 	if c.crossplane.flags != nil {

@@ -55,11 +55,15 @@ const (
 	checkVersions       Check = "versions"
 )
 
+// CheckRelease is the check of a takeover for the other objects in Crossplane's Helm release or Application.
+// Run only reports its findings, because it reads no Secrets. See Options.Found.
+const CheckRelease Check = "release"
+
 // Checks returns the names of all checks, sorted.
 func Checks() []Check {
 	return []Check{
 		checkActivation, checkComposed, checkCompositions, checkSecrets, checkFlags, checkIncomplete, checkInstallation,
-		checkOperations, checkPackages, checkProtection, checkRBAC, checkRemoved, checkBindings, checkRollback, checkRunTime,
+		checkOperations, checkPackages, checkProtection, checkRBAC, CheckRelease, checkRemoved, checkBindings, checkRollback, checkRunTime,
 		checkSignatures, checkStoredVersions, checkTTL, checkUsages, checkVersions, checkDefinitions, checkComposites,
 	}
 }

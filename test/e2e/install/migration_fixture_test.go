@@ -32,6 +32,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/kube/manifest"
 	"github.com/crosswatch-io/crosswatch/internal/migration"
+	"github.com/crosswatch-io/crosswatch/internal/migration/preflight"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
@@ -46,6 +47,8 @@ type migrating struct {
 	charts map[string][]*unstructured.Unstructured
 	// values are those of the last installation.
 	values string
+	// hooks are stored with each new revision.
+	hooks []map[string]any
 	// runOperator starts the real operator, instead of only publishing its status.
 	runOperator bool
 	// killHelm makes Helm's next change fail after it has applied the objects.
@@ -67,7 +70,7 @@ func newMigrating(t *testing.T) *migrating {
 	t.Helper()
 	m := &migrating{takeover: newTakeover(t), charts: map[string][]*unstructured.Unstructured{}}
 	m.config = m.cluster.plane.AdminConfig()
-	m.options = migration.Options{Helm: m.helm, Out: t.Output(), Check: func(context.Context, string, *corev1.PodSpec) error { return nil }}
+	m.options = migration.Options{Helm: m.helm, Out: t.Output(), Check: func(context.Context, string, *corev1.PodSpec, []preflight.Finding) error { return nil }}
 	for _, object := range render(t, replaceDir) {
 		if object.GetKind() != "CustomResourceDefinition" && object.GetKind() != "APIService" {
 			m.charts[name] = append(m.charts[name], object.DeepCopy())
@@ -172,9 +175,13 @@ func (m *migrating) install(release string, revision int, values string) error {
 }
 
 func (m *migrating) storeRelease(release string, revision int, status string) {
+	m.storeManifest(release, revision, status, m.manifest(release))
+}
+
+func (m *migrating) storeManifest(release string, revision int, status, objects string) {
 	var data bytes.Buffer
 	w := gzip.NewWriter(&data)
-	m.Must(json.NewEncoder(w).Encode(map[string]any{"name": release, "version": revision, "config": json.RawMessage(m.values), "manifest": m.manifest(release)}))
+	m.Must(json.NewEncoder(w).Encode(map[string]any{"name": release, "version": revision, "config": json.RawMessage(m.values), "manifest": objects, "hooks": m.hooks}))
 	m.Must(w.Close())
 	m.Must(m.Client.Create(m.T.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{

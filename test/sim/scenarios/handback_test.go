@@ -462,6 +462,8 @@ func TestHandbackRefusesUnfinishedChangesOfThePlatform(t *testing.T) {
 		env.MergePatch(env.Composition, `{"spec":{"deletionPolicy":"Pipeline"}}`)
 		x := env.Start(map[string]any{"cache": env.Cache("cache")}, "cache")
 		env.waitFindings("Warning DeletionPolicy")
+		env.MergePatch(env.Composition, `{"metadata":{"annotations":{"argocd.argoproj.io/tracking-id":"platform"}}}`)
+		env.waitFindings("Warning DeletionPolicy", "Warning UnknownField")
 		env.options.DeletionPolicies = true
 
 		setSchema := func(openAPI string) {
