@@ -24,8 +24,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/migration/gitops"
 )
 
-// An object is bundled if the old engine's Helm release or Application also installs it, through
-// extraObjects or an umbrella chart. Under a GitOps tool, the switch of charts can delete it.
+// An object is bundled if the old engine's Helm release, Application or Kustomization also installs it,
+// as with extraObjects or an umbrella chart. Under a GitOps tool, the switch of charts can delete it.
 
 const (
 	annotationResourcePolicy = "helm.sh/resource-policy"
@@ -48,8 +48,8 @@ func (m *migration) findBundled(ctx context.Context) ([]hazard, error) {
 	switch d := &m.from.core; {
 	case d.Labels[gitops.LabelHelmRelease] != "":
 		return m.findInHelmRelease(ctx)
-	case gitops.ToolOf(d) == gitops.ArgoCD:
-		return m.findInApplication(ctx)
+	case gitops.ToolOf(d) != "":
+		return m.findInSource(ctx)
 	}
 	return nil, nil
 }
@@ -154,9 +154,9 @@ func (m *migration) bundledIn(documents []*unstructured.Unstructured) []string {
 	return sets.List(names)
 }
 
-// findInApplication lists the cluster's objects, because the Application can be stored in another cluster.
-func (m *migration) findInApplication(ctx context.Context) (hazards []hazard, _ error) {
-	app := gitops.ApplicationOf(&m.from.core)
+// findInSource lists the cluster's objects, because an Application or Kustomization can be stored in another cluster.
+func (m *migration) findInSource(ctx context.Context) (hazards []hazard, _ error) {
+	source := gitops.SourceOf(&m.from.core)
 	selections, err := m.customKinds(ctx, func(*unstructured.Unstructured) bool { return true })
 	if err != nil {
 		return nil, err
@@ -169,7 +169,7 @@ func (m *migration) findInApplication(ctx context.Context) (hazards []hazard, _ 
 			gvk := schema.FromAPIVersionAndKind(s.apiVersion, name)
 			kind := gvk.GroupKind()
 			err := m.eachMetadata(ctx, gvk, func(o metav1.Object) {
-				if app.CanPrune(kind, o) && !m.belongsToEngine(kind, o) {
+				if source.CanPrune(kind, o) && !m.belongsToEngine(kind, o) {
 					prunable.Insert(nameOf(kind, o))
 				}
 			})
@@ -179,13 +179,14 @@ func (m *migration) findInApplication(ctx context.Context) (hazards []hazard, _ 
 		}
 	}
 
-	remedy := fmt.Sprintf("The commit that switches to %s's chart must keep them in the Application. See %s.", m.to.name, umbrellaGuide)
+	remedy := fmt.Sprintf("The commit that switches to %s's chart must keep them in the %s. See %s.", m.to.name, source.Kind, umbrellaGuide)
 	if len(prunable) > 0 {
-		message := fmt.Sprintf("Application %s also has these objects. Argo CD deletes those that its new source lacks, and a deleted Provider or XRD takes its resources with it.", app.Name)
+		message := fmt.Sprintf("%s %s also has these objects. %s deletes those that its new source lacks, and a deleted Provider or XRD takes its resources with it.",
+			source.Kind, source.Name, m.from.gitOpsTool())
 		hazards = append(hazards, hazard{message: message, remedy: remedy, objects: sets.List(prunable)})
 	}
 	if len(unreadable) > 0 {
-		message := fmt.Sprintf("These kinds cannot be listed, so Application %s may have objects of them.", app.Name)
+		message := fmt.Sprintf("These kinds cannot be listed, so %s %s may have objects of them.", source.Kind, source.Name)
 		hazards = append(hazards, hazard{message: message, remedy: remedy, objects: sets.List(unreadable)})
 	}
 	return hazards, ctx.Err()

@@ -109,6 +109,17 @@ func TestMigrationsFindWhatTheSwitchOfChartsDeletes(t *testing.T) {
 	kubectl("label", "deployment/crossplane", "provider/"+live[1], "argocd.argoproj.io/instance=labeled")
 	expectOutput(t, takeover(), "WARNING [release] Application labeled", "it.\n  - Provider "+live[1]+"\n  Fix:")
 	kubectl("label", "deployment/crossplane", "argocd.argoproj.io/instance-")
+	kubectl("label", "deployment/crossplane", "provider/"+live[2], "example.org/application=custom", "--field-manager=argocd-controller")
+	expectOutput(t, takeover(), "WARNING [release] Application ", "it.\n  - Provider "+live[2]+"\n  Fix:")
+	kubectl("label", "deployment/crossplane", "example.org/application-")
+
+	t.Log("A Kustomization of Flux prunes rendered manifests in the same way.")
+	const kustomization = "kustomize.toolkit.fluxcd.io/"
+	kubectl("label", "deployment/crossplane", "provider/"+live[0], "provider/"+live[1], kustomization+"name=engine", kustomization+"namespace=flux-system")
+	kubectl("label", "provider/"+live[2], kustomization+"name=engine", kustomization+"namespace=team")
+	kubectl("annotate", "provider/"+live[1], kustomization+"prune=disabled")
+	expectOutput(t, takeover(), "WARNING [release] Kustomization engine", "it.\n  - Provider "+live[0]+"\n  Fix:", "exit 0")
+	kubectl("label", "deployment/crossplane", kustomization+"name-")
 
 	t.Log("Plain Helm deletes nothing, but cannot carry over an umbrella chart.")
 	m.upgrade("crossplane", "# Source: platform/charts/crossplane/templates/secret.yaml\n"+provider(live[0], ""))
