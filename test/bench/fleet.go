@@ -42,6 +42,9 @@ type fleetSample struct {
 	restart, restartCPU time.Duration
 	// restCPU is the operator's CPU usage at rest, in millicores.
 	restCPU float64
+	// restHeap is go_gc_heap_live_bytes at the end of the rest, in MiB. No garbage collection is
+	// forced first, so it is the figure that a user reads.
+	restHeap float64
 	// changeDelay is the median time until a change of the setting has reached its XRs.
 	changeDelay time.Duration
 }
@@ -319,6 +322,8 @@ func (s *fleetShard) measureRest(ctx context.Context, sample *fleetSample) error
 	renewals := increase("crosswatch_reconciles_total")
 	sample.restCPU = cpuMilliseconds / elapsed
 	s.figure(op.build, s.fleetName("rest_cpu"), sample.restCPU, "millicores")
+	sample.restHeap = after.sum("go_gc_heap_live_bytes", "") / bytesPerMiB
+	s.figure(op.build, s.fleetName("rest_live_heap"), sample.restHeap, "MiB")
 	s.figure(op.build, s.fleetName("rest_renewals"), renewals/elapsed, "XRs/s")
 	s.figure(op.build, s.fleetName("rest_backlog"), after.sum("workqueue_depth", ""), "XRs")
 	// With fewer renewals, the CPU time of the idle process would distort the quotient.

@@ -14,20 +14,19 @@ import (
 func writeSizing(o *scaleOptions, suffix string, samples []fleetSample) error {
 	dir := o.out
 	width := o.fleetWidth
-	table := []byte("| XRs | Resources per XR | Fields per resource | TTL | Memory after composing | Memory after a restart | Peak memory | Live heap " +
+	table := []byte("| XRs | Resources per XR | Fields per resource | TTL | Memory after composing | Memory after a restart | Peak memory | Live heap at rest " +
 		"| Restart time | Restart CPU | CPU at rest | Delay of a change |\n" +
 		"|---|---|---|---|---|---|---|---|---|---|---|---|\n")
-	liveHeap := func(s fleetSample) float64 { return max(s.composed.liveHeap, s.restarted.liveHeap) }
 	for _, s := range samples {
 		table = fmt.Appendf(table, "| %d | %d | %d | %s | %.0f MiB | %.0f MiB | %.0f MiB | %.0f MiB | %.0f s | %.0f s | %.0fm | %.2f s |\n",
-			s.xrs, width, o.fleetFields, o.ttl, s.composed.resident, s.restarted.resident, s.peak(), liveHeap(s),
+			s.xrs, width, o.fleetFields, o.ttl, s.composed.resident, s.restarted.resident, s.peak(), s.restHeap,
 			s.restart.Seconds(), s.restartCPU.Seconds(), s.restCPU, s.changeDelay.Seconds())
 	}
 	axis := fmt.Sprintf("XRs with %d composed resources each, and a TTL of %s", width, o.ttl)
 	memory := plot("Operator memory (MiB)", axis, samples,
 		series{"Peak", "#d55e00", fleetSample.peak},
 		series{"After a restart", "#0072b2", func(s fleetSample) float64 { return s.restarted.resident }},
-		series{"Live heap", "#009e73", liveHeap})
+		series{"Live heap at rest", "#009e73", func(s fleetSample) float64 { return s.restHeap }})
 	restart := plot("Restart time (seconds)", axis, samples,
 		series{"Elapsed", "#0072b2", func(s fleetSample) float64 { return s.restart.Seconds() }},
 		series{"Operator CPU", "#d55e00", func(s fleetSample) float64 { return s.restartCPU.Seconds() }})
