@@ -5,6 +5,7 @@
 package gitops
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -12,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // The names of the tools.
@@ -30,6 +30,7 @@ const (
 // See https://fluxcd.io/flux/components/kustomize/kustomizations/#prune.
 const (
 	kindKustomization           = "Kustomization"
+	managerKustomization        = "kustomize-controller"
 	labelKustomization          = "kustomize.toolkit.fluxcd.io/name"
 	labelKustomizationNamespace = "kustomize.toolkit.fluxcd.io/namespace"
 	keyFluxPrune                = "kustomize.toolkit.fluxcd.io/prune"
@@ -37,6 +38,7 @@ const (
 
 // See https://argo-cd.readthedocs.io/en/stable/user-guide/resource_tracking/.
 const (
+	managerArgoCD         = "argocd-controller"
 	annotationTrackingID  = "argocd.argoproj.io/tracking-id"
 	annotationSyncOptions = "argocd.argoproj.io/sync-options"
 	labelArgoCDInstance   = "argocd.argoproj.io/instance"
@@ -46,14 +48,17 @@ const (
 // ToolOf returns the tool that manages the object, or "".
 func ToolOf(o metav1.Object) string {
 	set := o.GetLabels()
-	isArgoCD := func(f metav1.ManagedFieldsEntry) bool { return f.Manager == "argocd-controller" }
 	switch {
 	case set[LabelHelmRelease] != "", set[labelKustomization] != "":
 		return Flux
-	case o.GetAnnotations()[annotationTrackingID] != "", set[labelArgoCDInstance] != "", slices.ContainsFunc(o.GetManagedFields(), isArgoCD):
+	case o.GetAnnotations()[annotationTrackingID] != "", set[labelArgoCDInstance] != "", hasManager(o, managerArgoCD):
 		return ArgoCD
 	}
 	return ""
+}
+
+func hasManager(o metav1.Object, name string) bool {
+	return slices.ContainsFunc(o.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == name })
 }
 
 // A Source is an Application of Argo CD or a Kustomization of Flux, as its objects identify it.
@@ -61,7 +66,7 @@ func ToolOf(o metav1.Object) string {
 type Source struct {
 	// Kind is "Application" or "Kustomization".
 	Kind string
-	// Name is empty if it is unknown.
+	// Name follows Kind in a sentence. If the tracking label is a guess, it lists the candidates.
 	Name string
 	// An object of the Source has all labels of one of these sets. Without any, an annotation tracks the objects.
 	tracking []labels.Set
@@ -78,40 +83,35 @@ func SourceOf(d *appsv1.Deployment) Source {
 		app.Name, _, _ = strings.Cut(id, ":")
 		return app
 	}
-	names := sets.New[string]()
-	for _, key := range trackingKeys(d) {
-		names.Insert(d.Labels[key])
-		app.tracking = append(app.tracking, labels.Set{key: d.Labels[key]})
+	if name := d.Labels[labelArgoCDInstance]; name != "" {
+		app.Name = name
+		app.tracking = []labels.Set{{labelArgoCDInstance: name}}
+		return app
 	}
-	app.Name = strings.Join(sets.List(names), " or ")
-	return app
-}
-
-// trackingKeys returns the labels by which Argo CD may track the Deployment. Only its own settings
-// name a custom one. Unlike a chart, it does not add that label to the pod template.
-func trackingKeys(d *appsv1.Deployment) (keys []string) {
-	if d.Labels[labelArgoCDInstance] != "" {
-		return []string{labelArgoCDInstance}
-	}
-	for key, value := range d.Labels {
-		if value != "" && (key == labelInstance || d.Spec.Template.Labels[key] != value) {
-			keys = append(keys, key)
+	// Only Argo CD's own settings name a custom label. Unlike a chart, it does not add that label to the pod template.
+	var candidates []string
+	for _, key := range slices.Sorted(maps.Keys(d.Labels)) {
+		if value := d.Labels[key]; key == labelInstance || d.Spec.Template.Labels[key] != value {
+			candidates = append(candidates, key+"="+value)
+			app.tracking = append(app.tracking, labels.Set{key: value})
 		}
 	}
-	return keys
+	app.Name = "with the label " + strings.Join(candidates, " or ")
+	return app
 }
 
 // CanPrune reports whether the tool deletes the object once the Source omits it.
 //
-// Controllers copy labels and annotations to the objects that they create. Such a copy has an owner,
-// or a tracking ID that names another object.
+// Controllers copy labels and annotations to the objects that they create. Such a copy has an owner
+// and no fields from the tool, or a tracking ID that names another object.
 func (s Source) CanPrune(kind schema.GroupKind, o metav1.Object) bool {
 	if s.keeps(o) {
 		return false
 	}
 	if len(s.tracking) > 0 {
 		matches := func(set labels.Set) bool { return set.AsSelectorPreValidated().Matches(labels.Set(o.GetLabels())) }
-		return slices.ContainsFunc(s.tracking, matches) && len(o.GetOwnerReferences()) == 0
+		isCopy := len(o.GetOwnerReferences()) > 0 && !hasManager(o, managerArgoCD) && !hasManager(o, managerKustomization)
+		return slices.ContainsFunc(s.tracking, matches) && !isCopy
 	}
 	// The ID of a cluster-scoped object has the Application's destination namespace.
 	id := o.GetAnnotations()[annotationTrackingID]

@@ -110,7 +110,7 @@ func TestMigrationsFindWhatTheSwitchOfChartsDeletes(t *testing.T) {
 	expectOutput(t, takeover(), "WARNING [release] Application labeled", "it.\n  - Provider "+live[1]+"\n  Fix:")
 	kubectl("label", "deployment/crossplane", "argocd.argoproj.io/instance-")
 	kubectl("label", "deployment/crossplane", "provider/"+live[2], "example.org/application=custom", "--field-manager=argocd-controller")
-	expectOutput(t, takeover(), "WARNING [release] Application ", "it.\n  - Provider "+live[2]+"\n  Fix:")
+	expectOutput(t, takeover(), "WARNING [release] Application with the label ", "example.org/application=custom", "it.\n  - Provider "+live[2]+"\n  Fix:")
 	kubectl("label", "deployment/crossplane", "example.org/application-")
 
 	t.Log("A Kustomization of Flux prunes rendered manifests in the same way.")
@@ -119,6 +119,13 @@ func TestMigrationsFindWhatTheSwitchOfChartsDeletes(t *testing.T) {
 	kubectl("label", "provider/"+live[2], kustomization+"name=engine", kustomization+"namespace=team")
 	kubectl("annotate", "provider/"+live[1], kustomization+"prune=disabled")
 	expectOutput(t, takeover(), "WARNING [release] Kustomization engine", "it.\n  - Provider "+live[0]+"\n  Fix:", "exit 0")
+	owner := m.cluster.kubectl("get", "namespace/recorded", "-o", "jsonpath={.metadata.uid}")
+	kubectl("patch", "provider/"+live[0], "--type=merge", "-p",
+		`{"metadata": {"ownerReferences": [{"apiVersion": "v1", "kind": "Namespace", "name": "recorded", "uid": "`+owner+`"}]}}`)
+	expectOutput(t, takeover(), "![release]")
+	kubectl("label", "provider/"+live[0], "applied=true", "--field-manager=kustomize-controller")
+	expectOutput(t, takeover(), "- Provider "+live[0])
+	kubectl("patch", "provider/"+live[0], "--type=merge", "-p", `{"metadata": {"ownerReferences": null}}`)
 	kubectl("label", "deployment/crossplane", kustomization+"name-")
 
 	t.Log("Plain Helm deletes nothing, but cannot carry over an umbrella chart.")
