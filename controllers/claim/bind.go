@@ -65,7 +65,7 @@ func (s *scope) observe(ctx context.Context) (ref dependency.Reference, informer
 	if informer, err = s.depend(ctx, ref); err != nil {
 		return ref, nil, nil, err
 	}
-	if live, err = s.read(ctx, informer, ref); err != nil || isBound(s.claim, live) {
+	if live, err = s.readComposite(ctx, informer, ref); err != nil || isBound(s.claim, live) {
 		return ref, informer, live, err
 	}
 	if s.former, err = s.formerComposite(ctx, ref.Name); err != nil {
@@ -75,7 +75,7 @@ func (s *scope) observe(ctx context.Context) (ref dependency.Reference, informer
 	case s.former != "" && named == "": // resourceRef was removed, for example by "kubectl replace"
 		ref.Name = s.former
 		if informer, err = s.depend(ctx, ref); err == nil {
-			live, err = s.read(ctx, informer, ref)
+			live, err = s.readComposite(ctx, informer, ref)
 		}
 	case s.former != "":
 		_, err = s.depend(ctx, s.compositeRef(s.former))
@@ -83,6 +83,25 @@ func (s *scope) observe(ctx context.Context) (ref dependency.Reference, informer
 		err = errOutdated // the generated name is taken
 	}
 	return ref, informer, live, err
+}
+
+// readComposite returns an XR that includes the claim's last apply, or nil if it does not exist.
+// The conditions of an older XR would report the previous spec's result for the current one.
+func (s *scope) readComposite(ctx context.Context, informer *store.Informer, ref dependency.Reference) (*unstructured.Unstructured, error) {
+	cached, err := s.read(ctx, informer, ref)
+	if err != nil || cached == nil {
+		return nil, err
+	}
+	last := apply.Request{Owner: s.claim.GetUID(), Object: cached, Live: cached, Resource: informer.Kind().Resource, FieldManager: v1.ClaimFieldManager}
+	if !s.applier.IsStale(last) {
+		return cached, nil
+	}
+	live, err := getLive(ctx, s.composites(), ref.Name)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read %s: %w", ref, err)
+	}
+	s.applier.ObserveLive(last, live)
+	return live, nil
 }
 
 func generateName(claim string) string {

@@ -269,6 +269,29 @@ func TestHealthOfAClaimFailsASyncOnlyForAFailedEdit(t *testing.T) {
 	})
 }
 
+// Until the cache has observed the edit, its XR is still Synced for the previous spec.
+func TestClaimReportsAFailedEditWhileItsXRsWatchLags(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		env := claimtest.NewTeams(t)
+		claim := env.CreateClaim("db", map[string]any{"size": "s"})
+		env.WaitReady(claim)
+		env.Settle()
+		watch := statuswatch.Start(env.Env.Env, claim)
+		lag := env.Cluster.Operator.Proxy.Inject(faults.Fault{Lag: 2 * time.Second, On: faults.Resource(env.XRKind.Group, "xteams")})
+		t.Cleanup(lag.Heal)
+
+		env.Merge(claim, `spec: {fatal: true}`)
+		watch.Until("the edit to reach the XR", hasCondition("Synced", "Unknown", "Waiting for XR"))
+		// This label triggers a reconcile of the claim, but is not applied to the XR.
+		env.Merge(claim, `metadata: {labels: {app.kubernetes.io/instance: shop}}`)
+		for _, v := range watch.Until("the failure", hasCondition("Synced", "False", "failed to reconcile")) {
+			if hasCondition("Synced", "True", "")(v) {
+				t.Errorf("the failing edit was reported as a success: %s", v)
+			}
+		}
+	})
+}
+
 func TestHealthIsPendingDuringTheFirstListOfAKind(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env, _ := scenario.NewApp(t, "declared", framework.FromSpecFunction)
