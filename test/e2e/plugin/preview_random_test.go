@@ -236,6 +236,12 @@ func (r *fleetRepository) waitForSchema() {
 			return r.Client.Create(r.T.Context(), probe.DeepCopy(), client.DryRunAll, client.FieldValidation("Strict"))
 		}))
 	}
+	// Until the XRD's status shows the change too, a preview reports every deletion as held.
+	r.Eventually("the XRD to be established", func() (bool, string) {
+		xrd := &v1.CompositeResourceDefinition{}
+		r.Must(r.Client.Get(r.T.Context(), client.ObjectKeyFromObject(r.applied["xrd"]), xrd))
+		return xrd.IsEstablished(), fmt.Sprint(xrd.Status.Conditions)
+	})
 }
 
 // converge waits until every XR has reconciled the applied files or, with mayFail, until one fails. It
