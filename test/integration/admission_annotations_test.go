@@ -20,6 +20,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -90,6 +91,7 @@ func TestAnnotationWithoutAnEffectGetsAWarning(t *testing.T) {
 }
 
 func TestDenialNamesAConfirmationWithAnotherValue(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	crd := &extv1.CustomResourceDefinition{}
 	xrd, _ := defineOwnXRD(env, "Ledger")

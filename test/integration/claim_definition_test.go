@@ -16,6 +16,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
@@ -33,6 +34,7 @@ func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
 }
 
 func TestClaimsSurviveARemovedOfferAndAnOrphanedCRD(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := claimtest.NewTeams(t)
 	xrd := claimtest.XRD(env.Group(), "Bucket")
 	expectAccessGap(env, xrd)
@@ -66,6 +68,7 @@ func TestDeletingAnXRDFinalizesFormerClaims(t *testing.T) {
 }
 
 func TestOrphaningAnXRDKeepsClaimsAndXRs(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := claimtest.NewTeams(t)
 	xrd := claimtest.XRD(env.Group(), "Table")
 	expectAccessGap(env, xrd)
@@ -80,6 +83,7 @@ func TestOrphaningAnXRDKeepsClaimsAndXRs(t *testing.T) {
 }
 
 func TestEditorsCanManageClaimsButNotTheirStatus(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.Create(&rbacv1.RoleBinding{
 		Namespace: env.Namespace, Name: "tenant",

@@ -11,9 +11,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/conformance"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestConformance(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.Must(env.Cluster.Plane.ApplyKustomize(t.Context(), framework.Path("test/framework/conformance/access")))
 	env.WaitAllowed("create", "", "namespaces")

@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 	"github.com/crosswatch-io/crosswatch/test/framework/teardowntest"
@@ -290,6 +291,7 @@ func TestUnconfirmedDeletionOfACRDIsDenied(t *testing.T) {
 		}
 	})
 	t.Run("Provider", func(t *testing.T) {
+		label.Mark(t, label.Safety)
 		p := pkgtest.NewPublisher(framework.Parallel(t))
 		managed := p.CRD("Bucket")
 		managed.Spec.Names.Categories = []string{"managed"}

@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/controllers/inuse"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -151,6 +152,7 @@ func packageEnforcers(env *framework.Env) []*enforcer {
 }
 
 func TestOperatorDoesNotFightAControllerThatAddsToItsObjects(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	enforcers := slices.Concat(admissionEnforcers(env), packageEnforcers(env))
 	// The webhooks follow new CRDs after a second, so a shorter rest could miss a write.

@@ -26,6 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -220,6 +221,7 @@ func TestDependencyTakesOverDigestParent(t *testing.T) {
 }
 
 func TestDigestsWithCollidingNamesCallTheirOwnCode(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newDigestEnv(t)
 	fn := env.RunKubelet(framework.VersionedFunctions("v1")).Function
 	image := framework.FunctionPackage("same")
@@ -236,6 +238,7 @@ func TestDigestsWithCollidingNamesCallTheirOwnCode(t *testing.T) {
 }
 
 func TestUnpullableDigestDeletesNothingAndBlocksNoOther(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newDigestEnv(t)
 	c, xr := env.compose("broken", framework.DigestStep(env.ServeDigest("v1", reportsVersion("v1"))))
 	env.waitVersion(xr, "v1")
@@ -286,6 +289,7 @@ func TestDeniedDigestRevisionIsReportedToCallers(t *testing.T) {
 }
 
 func TestImageConfigAppliesToDigests(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newDigestEnv(t)
 	mirror, origin := registry.NewPrivate(t), env.Group+"/"
 	env.Create(mirror.PullSecret(installation.Namespace, env.Namespace))

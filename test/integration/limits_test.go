@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -81,6 +82,7 @@ func composeMarker(namespace string) functions.Handler {
 // seconds of CPU time, and would time out or starve the other tests.
 
 func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	bystander := framework.New(t)
 	kind := env.DefineKind("Chasm")
@@ -174,6 +176,7 @@ func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
 }
 
 func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
+	label.Mark(t, label.Safety)
 	references := make([]string, 9000)
 	for i := range references {
 		references[i] = fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","name":"missing-%d"}`, i)
@@ -208,6 +211,7 @@ func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
 }
 
 func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	composition := env.Compose(framework.XTeamKind, "marker", composeMarker(env.Namespace))
 	claim := env.CreateXR(framework.TeamKind, "team", map[string]any{"value": "first", "compositionRef": map[string]any{"name": composition}})
@@ -228,6 +232,7 @@ func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
 }
 
 func TestOversizedXRIsNeverAbsentFromASafetyCheck(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	const (
 		items = `"items":{"type":"array","items":{"type":"object"}}`
@@ -262,6 +267,7 @@ func TestOversizedXRIsNeverAbsentFromASafetyCheck(t *testing.T) {
 }
 
 func TestUsageWithDeepManagedFieldsProtects(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := usagetest.Fixture{Env: framework.New(t)}
 	used := f.AddConfigMap("used")
 	usage := f.Build(usagetest.Kind, "deep", "spec: {reason: test, of: "+usagetest.Ref(used)+"}")

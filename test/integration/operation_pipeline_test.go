@@ -20,6 +20,7 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/opstest"
 )
 
@@ -84,6 +85,7 @@ func operationManagers(f *opstest.Fixture, obj client.Object) (managers []string
 }
 
 func TestRepeatedOperationsAddNoManagedFieldsAndRemoveNoField(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newOperationFixture(t)
 	deployment := func(fields string) string { return "{apiVersion: apps/v1, kind: Deployment, " + fields + "}" }
 	const labeled = "metadata: {name: app, namespace: $NS, labels: {rotated: 'true'}}"
@@ -164,6 +166,7 @@ func TestRetryLimitBoundsCalls(t *testing.T) {
 }
 
 func TestTruncatedCredentialIsNotDisclosed(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newOperationFixture(t)
 	token := strings.Repeat("long-token.", 200)
 	f.CreateLogin(token)

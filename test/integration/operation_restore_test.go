@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/opstest"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 )
@@ -29,6 +30,7 @@ func restoreOperation(f *opstest.Fixture, op *unstructured.Unstructured) *unstru
 }
 
 func TestFinishedOperationStaysFinishedAfterARestore(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newOperationFixture(t)
 	succeeded := f.CreateKind("Operation", "succeeded", opstest.Steps(opstest.PlainStep))
 	failed := f.CreateKind("Operation", "failed", "retryLimit: 1", opstest.Steps(opstest.Step("one", opstest.Fatal, "")))
@@ -60,6 +62,7 @@ func TestFinishedOperationStaysFinishedAfterARestore(t *testing.T) {
 }
 
 func TestUnfinishedOperationRunsAfterARestore(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newOperationFixture(t)
 	release := f.BlockCalls()
 	op := f.CreateKind("Operation", "op", opstest.Steps(opstest.PlainStep))
@@ -72,6 +75,7 @@ func TestUnfinishedOperationRunsAfterARestore(t *testing.T) {
 
 // An Operation that finished under an earlier version or under Crossplane has only its status.
 func TestOperationThatFinishedWithoutARecordGetsOne(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newOperationFixture(t)
 	op := f.CreateKind("Operation", "op", opstest.Steps(opstest.PlainStep))
 	f.WaitSucceeded(op)
@@ -85,6 +89,7 @@ func TestOperationThatFinishedWithoutARecordGetsOne(t *testing.T) {
 }
 
 func TestPackageDoesNotRerunItsRestoredOperation(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newOperationFixture(t)
 	p := pkgtest.NewPublisher(f.Env)
 	op := f.Build("Operation", "op", opstest.Steps(opstest.PlainStep))

@@ -13,6 +13,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 )
 
@@ -40,6 +41,7 @@ func asBackedUp(stored *unstructured.Unstructured) *unstructured.Unstructured {
 }
 
 func TestPackageAdoptsAnObjectOfAUserOnlyIfItsSpecStays(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	const cron = `{apiVersion: ops.crossplane.io/v1alpha1, kind: CronOperation, metadata: {name: %s},
   spec: {schedule: '%s', operationTemplate: {spec: {pipeline: [{step: one, functionRef: {name: one}}]}}}}`
@@ -86,6 +88,7 @@ func TestPackageAdoptsAnObjectOfAUserOnlyIfItsSpecStays(t *testing.T) {
 }
 
 func TestProviderAdoptsACRDOfAUserOnlyIfItsSpecStays(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	// The package installs the first kind as an MRD, which would then overwrite the CRD.
 	for _, kind := range []string{"Bucket", "ProviderConfig"} {
@@ -125,6 +128,7 @@ func TestDefaultsAndMetadataDoNotPreventAnAdoption(t *testing.T) {
 
 // The restored definitions have the CA bundle of a certificate that no longer exists.
 func TestProviderAdoptsItsRestoredDefinitions(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	converted, config := pkgtest.DetailedCRD(p.Env), p.CRD("ProviderConfig")
 	hooks := p.WebhookConfiguration("validation")
@@ -151,6 +155,7 @@ func TestProviderAdoptsItsRestoredDefinitions(t *testing.T) {
 
 // A GitOps tool can upgrade a restored package before its former revision has adopted the objects.
 func TestUpgradeAdoptsTheRestoredObjectsOfAnotherRevision(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	composition := p.Composition("app", "one")
 	pkg := p.Install(pkgv1.Configurations, "platform:v1", composition)

@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
@@ -124,6 +125,7 @@ func TestDeletingAProviderWithManagedResourcesNeedsAConfirmation(t *testing.T) {
 }
 
 func TestDeletingAProviderWithoutManagedResourcesIsAllowed(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	converted := pkgtest.DetailedCRD(p.Env) // Its conversion webhook is down.
 	pkg := p.Install(pkgv1.Providers, "provider:v1", p.CRD("Bucket"), converted, p.CRD("ProviderConfig"), p.CRD("ProviderConfigUsage"))
@@ -148,6 +150,7 @@ func TestDeletingAProviderWithoutManagedResourcesIsAllowed(t *testing.T) {
 }
 
 func TestDeletingTheBaseOfAFamilyWithManagedResourcesNeedsAConfirmation(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	base := pkgtest.InstallFamilyMember(p.Env, p.Registry, "acme/base", p.CRD("ProviderConfig"), p.CRD("ProviderConfigUsage"))
 	storage := pkgtest.InstallFamilyMember(p.Env, p.Registry, "acme/storage", p.CRD("Bucket"))
@@ -187,6 +190,7 @@ func TestDeletingTheBaseOfAFamilyWithManagedResourcesNeedsAConfirmation(t *testi
 }
 
 func TestHandMadeMRDNeedsAConfirmationOnlyForComposedData(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	crd := p.CRD("Database")
 	p.ExpectForbidden(crd.Spec.Names.Plural) // Admission tries to read the object being deleted.

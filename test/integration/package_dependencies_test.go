@@ -17,6 +17,7 @@ import (
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -75,6 +76,7 @@ func stepDown(env *framework.Env, p pkgv1.Package, previous pkgv1.Revision) {
 }
 
 func TestDuplicatePackageAffectsOnlyItself(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	c := pkgtest.NewCatalog(env)
 	crd := registry.CRD(pkgtest.Group(env), "Bucket")

@@ -16,6 +16,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 )
 
@@ -32,6 +33,7 @@ func waitExactOwners(p *pkgtest.Publisher, object client.Object, owners ...clien
 }
 
 func TestRecreatedPackageKeepsKindOfPrunedRevision(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	pkg := p.Install(pkgv1.Providers, "provider:v1", p.CRD("Legacy"))
 	one := pkgtest.WaitEstablished(p.Env, pkg)
@@ -53,6 +55,7 @@ func TestRecreatedPackageKeepsKindOfPrunedRevision(t *testing.T) {
 }
 
 func TestMRDAdoptsCRDOfPreviousRevision(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	pkg := p.Install(pkgv1.Providers, "provider:v1")
 	old := pkgtest.WaitEstablished(p.Env, pkg)

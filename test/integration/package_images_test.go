@@ -15,11 +15,13 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 func TestHostileImagesEstablishNothing(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	meta, valid := registry.Meta("Provider", nil), pkgtest.ImageWithKind(env, "Hostile")
 	const role = "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: smuggled}}"

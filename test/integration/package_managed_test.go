@@ -20,6 +20,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -35,6 +36,7 @@ func activeMRD(env *framework.Env, crd *extv1.CustomResourceDefinition) *extv1al
 }
 
 func TestActiveMRDMaintainsItsCRD(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	want := pkgtest.DetailedCRD(env)
 	mrd := activeMRD(env, want)
@@ -86,6 +88,7 @@ func TestActiveMRDMaintainsItsCRD(t *testing.T) {
 }
 
 func TestMRDAdoptsOnlyAnUncontrolledCRD(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	crd := registry.CRD(pkgtest.Group(env), "Bucket")
 	mrd := activeMRD(env, crd)

@@ -23,11 +23,13 @@ import (
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 func TestConfigurationLifecycle(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	kept, dropped := p.Composition("kept", "one"), p.Composition("dropped", "one")
 	first := p.Push(pkgv1.Configurations, "platform:v1", p.XRD(), kept, dropped, p.CRD("Misplaced"))
@@ -99,6 +101,7 @@ func TestConfigurationLifecycle(t *testing.T) {
 }
 
 func TestManualActivationAndPause(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	existing, absent := p.Composition("existing", "one"), p.Composition("absent", "one")
 	p.Create(existing)
@@ -142,6 +145,7 @@ func TestManualActivationAndPause(t *testing.T) {
 }
 
 func TestRejectedPackageEstablishesNothing(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	valid, invalid := p.Composition("valid", "one"), p.Composition("invalid", "[]")
 	p.WaitConditionMessage(p.Install(pkgv1.Configurations, "invalid:v1", valid, invalid), "Healthy", invalid.GetName(), "functionRef")
@@ -164,6 +168,7 @@ func TestRejectedPackageEstablishesNothing(t *testing.T) {
 }
 
 func TestControlPassesFromDeletedRevision(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	image := p.Push(pkgv1.Providers, "first:v1", p.CRD("Bucket"), p.CRD("ProviderConfig"))
 	pkg := pkgtest.Install(p.Env, pkgv1.Providers, p.Namespace+"-first", image, func(pkg pkgv1.Package) {
@@ -242,6 +247,7 @@ func TestOnlyPullPolicyAlwaysFollowsTag(t *testing.T) {
 }
 
 func TestRecreatedPackageAdoptsOrphanedRevision(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	object := p.Composition("app", "one")
 	pkg := p.Install(pkgv1.Configurations, "platform:v1", object)

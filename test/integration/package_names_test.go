@@ -17,6 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -68,6 +69,7 @@ func TestFunctionsWithCollidingNamesAreAllCallable(t *testing.T) {
 }
 
 func TestProvidersWithCollidingNamesLeaveTheNameToAFunction(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	c := pkgtest.NewCatalog(env)
 	dotted, nested := registry.CRD(pkgtest.Group(env), "Dotted"), registry.CRD(pkgtest.Group(env), "Nested")

@@ -19,6 +19,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -35,6 +36,7 @@ func waitRoleWarning(env *framework.Env, revision pkgv1.Revision, text string) {
 }
 
 func TestFamilySharesAccessWithinOneOrganization(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	r, group := registry.New(t), pkgtest.Group(env)
 	first := pkgtest.WaitEstablished(env, pkgtest.InstallFamilyMember(env, r, "acme/storage", registry.CRD(group, "Bucket")))
@@ -60,6 +62,7 @@ func TestFamilySharesAccessWithinOneOrganization(t *testing.T) {
 }
 
 func TestProviderRolesExcludeKubernetesGroups(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	group := pkgtest.Group(env)
 	reserved := registry.CRD(env.Namespace+".k8s.io", "ProviderConfig")

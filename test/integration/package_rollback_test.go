@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 )
 
@@ -45,6 +46,7 @@ func waitCrossplaneCanPassOn(env *framework.Env, object client.Object, revision 
 
 // After a rollback, Crossplane must be able to call a Function and to upgrade any package.
 func TestCrossplaneCanContinueWithUpgradedPackages(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	for _, kind := range []*pkgv1.PackageKind{pkgv1.Providers, pkgv1.Functions} {
 		t.Run(kind.Name, func(t *testing.T) {

@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -42,6 +43,7 @@ func reportAvailablePods(env *framework.Env, revision pkgv1.Revision, deployment
 }
 
 func TestProvidersShareServiceAccount(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, r := framework.Parallel(t), registry.New(t)
 	_, useConfig := pkgtest.CreateRuntimeConfig(env)
 	install := func(name string) (pkgv1.Package, pkgv1.Revision) {

@@ -19,6 +19,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -105,6 +106,7 @@ func TestPackageIsUnhealthyUntilItsRevisionIsActivated(t *testing.T) {
 }
 
 func TestRejectedCRDKeepsPreviousProviderRunning(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	pkg := p.Install(pkgv1.Providers, "provider:v1", p.CRD("Bucket"), p.CRD("ProviderConfig"))
 	serving := pkgtest.WaitHealthy(p.Env, pkg)

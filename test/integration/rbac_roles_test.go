@@ -22,6 +22,7 @@ import (
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // rbacUser impersonates a user who is bound to the role in the test's namespace, or cluster-wide.
@@ -49,6 +50,7 @@ func rbacForbids(try func() error, wantText ...string) func() (bool, string) {
 }
 
 func TestXRPermissionsFollowXRDLifecycle(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.ServeFunction("reader", framework.ReaderFunction)
 	const plural = "granteds"
@@ -94,6 +96,7 @@ func TestXRPermissionsFollowXRDLifecycle(t *testing.T) {
 }
 
 func TestClusterRoleDriftIsCorrected(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.ExpectForbidden("kepts") // while the operator's own role has drifted
 	xrd, _ := defineOwnXRD(env, "Kept")
@@ -112,6 +115,7 @@ func TestClusterRoleDriftIsCorrected(t *testing.T) {
 }
 
 func TestRBACPolicyLimitsRBACManager(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	cfg, err := env.Cluster.Plane.ServiceAccountConfig(t.Context(), installation.Namespace, installation.RBACManagerServiceAccount)
 	env.Must(err)
@@ -163,6 +167,7 @@ func TestRBACPolicyLimitsRBACManager(t *testing.T) {
 }
 
 func TestViewAndEditRolesGrantXRAccess(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	elsewhere := framework.New(t)
 	kind := framework.AppKind

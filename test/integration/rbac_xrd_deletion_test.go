@@ -17,11 +17,13 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // The ClusterRoles are rewritten repeatedly. The operator must never send a request before RBAC
 // allows it.
 func TestXRDChurnCausesNoForbiddenRequests(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	var xrds []*v1.CompositeResourceDefinition
 	for i := range 4 {

@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
@@ -48,6 +49,7 @@ type definedAPI struct {
 
 // newDefinedAPI serves the function, and creates no other object.
 func newDefinedAPI(env *framework.Env, scope v1.Scope) *definedAPI {
+	label.Mark(env.T, label.Safety)
 	a := &definedAPI{Env: env, resource: env.ConfigMap("composed", nil, nil)}
 	a.kind = schema.GroupVersionKind{Group: env.Namespace + ".example.org", Version: "v1", Kind: "XStore"}
 	a.xrd = installation.Definition(a.kind.Group, a.kind.Kind, scope, framework.OpenSchema)
@@ -326,6 +328,7 @@ func TestXRDWithoutInstancesIsDeletedUnderAnyPolicy(t *testing.T) {
 
 // TestUpgradeAndUninstall in test/e2e/install deletes an installation and recovers it.
 func TestInstallationInUseCannotBeDeleted(t *testing.T) {
+	label.Mark(t, label.Safety)
 	a := definedAPI{Env: framework.Parallel(t)}
 	objects := []client.Object{&corev1.Namespace{Name: installation.Namespace}}
 	files, err := filepath.Glob(framework.Path("config/crd/bases/*.yaml"))

@@ -15,10 +15,12 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestDroppedUsageStillOrdersDeletions(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	// parent is the kind of the composed resource above the release, and xr that of the XR that composes the release.
 	for name, tc := range map[string]struct{ parent, xr schema.GroupVersionKind }{

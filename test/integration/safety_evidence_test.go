@@ -11,11 +11,13 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 // The claim gives its XR the name and the label of the deleted XR that composed the orphan.
 func TestClaimCannotAdoptAnOrphanByName(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	orphan := scenario.OrphanedVault(env, "vault", env.Namespace)
 	claim := env.CreateXR(framework.TeamKind, "claim", map[string]any{

@@ -12,11 +12,13 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 // The test registry cannot listen on port 443, so a leading zero provides the other spelling.
 func TestSignaturePolicyMatchesOtherSpellingsOfRegistry(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	r := registry.New(t)
 	image := r.MustPush(t, "org/unsigned:v1", registry.Package(registry.Meta("Configuration", nil)))

@@ -20,9 +20,11 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestOperationDoesNotRecreateDeletedObject(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	function := serve(env, "annotate", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)

@@ -12,11 +12,13 @@ import (
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 // All requests are dry runs, because a stored policy would apply to the other tests.
 func TestProtectionPolicyAdmission(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := scenario.Declared{Env: framework.Parallel(t)}
 	create := func(spec string) []string {
 		file := filepath.Join(t.TempDir(), "policy.yaml")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -27,6 +28,7 @@ type usedResource struct {
 
 func newUsedResource(t *testing.T) usedResource {
 	t.Helper()
+	label.Mark(t, label.Safety)
 	r := usedResource{Declared: scenario.NewDeclared(framework.New(t))}
 	r.CreateComposition(framework.RestorableKind, framework.Step("declared", nil))
 	r.xr = r.declareXR()

@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // composeByVersion is claimtest.Compose, and reports the XR's version in its status.
@@ -28,6 +29,7 @@ func composeByVersion(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, 
 }
 
 func TestXRStopsUntilItNamesACompositionForANewVersion(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := claimtest.Teams{Env: claimtest.Env{Env: framework.Parallel(t)}}
 	env.ServeFunction("versions", composeByVersion)
 	xrd := claimtest.XRD(env.Group(), "Store")

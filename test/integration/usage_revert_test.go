@@ -15,6 +15,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
@@ -32,6 +33,7 @@ type usageChain struct {
 
 func newUsageChain(env *framework.Env, usages, others int, replay bool) *usageChain {
 	env.T.Helper()
+	label.Mark(env.T, label.Safety)
 	c := &usageChain{Env: env.AsShipped(), script: scenario.Script{Resources: scenario.Resources{}}}
 	compose := func(name string) *unstructured.Unstructured {
 		c.script.Resources[name] = scenario.NewResource(scenario.ConfigMapKind, name)

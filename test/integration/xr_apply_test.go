@@ -20,6 +20,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -36,6 +37,7 @@ func defineFromSpecKind(env *framework.Env, name, openAPI string) schema.GroupVe
 }
 
 func TestMapsAndListsAreEmptied(t *testing.T) {
+	label.Mark(t, label.Safety)
 	const (
 		tags   = `{"type":"object","additionalProperties":{"type":"string"}}`
 		fields = `{"type":"object","required":["tags"],"x-kubernetes-validations":[{"rule":"size(self.tags) < 9"}],"properties":{
@@ -94,6 +96,7 @@ func TestEmptyKeyedListIsKeptAndRepaired(t *testing.T) {
 }
 
 func TestErrorsOmitSecretValues(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, _ := scenario.NewApp(t, "from-spec", framework.FromSpecFunction)
 	env.AdmissionPolicy("ValidatingAdmissionPolicy", "secrets",
 		`validations: [{expression: "false", messageExpression: '"weak: " + string(object.data.pin).substring(0, 8)'}]`, "validationActions: [Deny]")

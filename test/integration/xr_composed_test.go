@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -72,6 +73,7 @@ func TestDeletedComposedResourceIsRecreated(t *testing.T) {
 }
 
 func TestUndesiredResourceIsDeleted(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, server := scenario.NewApp(t, "relay", framework.RelayFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", nil)
 	env.WaitReady(xr)
@@ -125,6 +127,7 @@ func TestPausedXRIsNotReconciled(t *testing.T) {
 
 // A resource that changes its kind exists twice, and functions observe the desired object.
 func TestFunctionsObserveReplacement(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.ServeFunction("parts", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, err := framework.PartsFunction(req)

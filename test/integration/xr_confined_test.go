@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -60,6 +61,7 @@ type warningLog struct{ texts []string }
 func (w *warningLog) HandleWarningHeader(_ int, _, text string) { w.texts = append(w.texts, text) }
 
 func TestSecretsOfOtherNamespacesAreWithheldAndDelayNoDeletion(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	other := framework.New(t).Namespace
 	server := env.ServeFunction("logins", copyLogins)
@@ -97,6 +99,7 @@ func TestSecretsOfOtherNamespacesAreWithheldAndDelayNoDeletion(t *testing.T) {
 }
 
 func TestMatchOfAnotherTenantDoesNotBlockADeletion(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.ServeFunction("logins", copyLogins)
 	composition := env.CreateComposition(framework.AppKind, framework.Step("logins", nil))
@@ -113,6 +116,7 @@ func TestMatchOfAnotherTenantDoesNotBlockADeletion(t *testing.T) {
 }
 
 func TestMatchOfAnotherTenantDoesNotBlockATeardown(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.ServeFunction("logins", copyLogins)
 	composition := installation.Composition(framework.AppKind, framework.Step(env.FunctionName("logins"), nil))
@@ -131,6 +135,7 @@ func TestMatchOfAnotherTenantDoesNotBlockATeardown(t *testing.T) {
 }
 
 func TestSecretNameWithoutNamespaceMatchesNothing(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, _ := scenario.NewApp(t, "logins", copyLogins)
 	env.Create(loginOf(env, framework.New(t).Namespace, "login"))
 	xr := env.CreateXR(framework.AppKind, "tenant", map[string]any{"name": "login"})

@@ -18,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -81,6 +82,7 @@ func TestUserFieldsOfAnXRAreNotCoOwned(t *testing.T) {
 }
 
 func TestClientSideFieldsOfCrossplaneAreRemoved(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newRestoreEnv(t, "from-spec", framework.FromSpecFunction)
 	existing := env.ConfigMap("settings", map[string]string{"crossplane.io/in-use": "true"}, map[string]string{"a": "1", "b": "2"})
 	existing.Annotations = map[string]string{v1.AnnotationCompositionResourceName: "settings"}
@@ -101,6 +103,7 @@ func TestClientSideFieldsOfCrossplaneAreRemoved(t *testing.T) {
 }
 
 func TestRestoredXRKeepsGeneratedNames(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newRestoreEnv(t, "from-spec", framework.FromSpecFunction)
 	xr := env.CreateXR(framework.RestorableKind, "xr", framework.UnnamedConfigMaps("a", "b", "c", "later"))
 	env.WaitReady(xr)
@@ -125,6 +128,7 @@ func TestRestoredXRKeepsGeneratedNames(t *testing.T) {
 }
 
 func TestRestoredXRWaitsForItsNestedXR(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	composition := env.Compose(framework.RestorableKind, "from-spec", framework.FromSpecFunction)
 	parent := env.CreateXR(framework.RestorableKind, "parent", env.ParseYAML(`{crossplane: {compositionRef: {name: %s}},
@@ -156,6 +160,7 @@ func TestRestoredXRWaitsForItsNestedXR(t *testing.T) {
 }
 
 func TestNamesThatAFunctionEchoesSurviveARestore(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newRestoreEnv(t, "echoing", framework.EchoingFunction)
 	xr := env.CreateXR(framework.RestorableKind, "xr", framework.UnnamedConfigMaps("a", "b", "fresh"))
 	env.WaitReady(xr)
@@ -176,6 +181,7 @@ func TestNamesThatAFunctionEchoesSurviveARestore(t *testing.T) {
 }
 
 func TestForgedOwnerReferenceIsNotObserved(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, kind := framework.Parallel(t), framework.ClusterAppKind
 	env.ServeFunction("echoing", framework.EchoingFunction)
 	env.CreateComposition(kind, framework.Step("echoing", nil))

@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -126,6 +127,7 @@ func TestMissingRequiredResourceHasEmptyEntry(t *testing.T) {
 }
 
 func TestRequirementsAreNotStoredInXR(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, _ := scenario.NewApp(t, "secretive", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.Require(rsp, "needle-requirement", framework.ConfigMapSelector(functions.XR(req).Namespace, "needle-object"))
@@ -171,6 +173,7 @@ func describeClass(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 }
 
 func TestNamespaceOfClusterScopedRequirementIsIgnored(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.ServeFunction("describe", describeClass)
 	class := &schedulingv1.PriorityClass{

@@ -22,6 +22,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // createPasswordPublisher creates an XR that publishes the observed password, or else a new one, to
@@ -45,6 +46,7 @@ func createPasswordPublisher(env *framework.Env) *unstructured.Unstructured {
 }
 
 func TestGeneratedConnectionPasswordIsStable(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	xr := createPasswordPublisher(env)
 
@@ -56,6 +58,7 @@ func TestGeneratedConnectionPasswordIsStable(t *testing.T) {
 }
 
 func TestConnectionSecretGetsNewPassword(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	createPasswordPublisher(env)
 
@@ -76,6 +79,7 @@ func TestConnectionSecretGetsNewPassword(t *testing.T) {
 }
 
 func TestClusterScopedXRReceivesOnlyItsOwnSecret(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	server := env.ServeFunction("tenant", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
@@ -108,6 +112,7 @@ func TestClusterScopedXRReceivesOnlyItsOwnSecret(t *testing.T) {
 }
 
 func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	spec := framework.ComposedBy(env.Compose(framework.AppKind, "secret", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)

@@ -17,6 +17,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -100,6 +101,7 @@ func TestPinnedXRReportsThatItIgnoresItsCompositionRef(t *testing.T) {
 }
 
 func TestSelectorWithAnUnknownFieldFailsTheStep(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	unknown := protowire.AppendString(protowire.AppendTag(nil, 99, protowire.BytesType), "narrower")
 	outer, labels := &fnv1.ResourceSelector{ApiVersion: "v1", Kind: "ConfigMap"}, &fnv1.MatchLabels{}

@@ -20,10 +20,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, _ := scenario.NewApp(t, "parts", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		observed, _ := respond.ObservedComposed(req, "0")
 		if name, _, _ := unstructured.NestedString(observed, "metadata", "name"); name == "victim-0" && functions.XR(req).Name != "victim" {
@@ -56,6 +58,7 @@ func TestReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
 }
 
 func TestEventsOmitNamesFromOtherNamespaces(t *testing.T) {
+	label.Mark(t, label.Safety)
 	// Each selected ConfigMap replaces the composed resource, and the event of a deletion gives its cause.
 	env, _ := scenario.NewApp(t, "reader", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, err := framework.ReaderFunction(req)
@@ -82,6 +85,7 @@ func TestEventsOmitNamesFromOtherNamespaces(t *testing.T) {
 
 // The threat model in docs/operate/security.md relies on these limits of the edit role.
 func TestTenantCannotWriteStatusOrUsages(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	env.Create(&rbacv1.RoleBinding{
 		Namespace: env.Namespace, Name: "tenant",
@@ -110,6 +114,7 @@ func TestTenantCannotWriteStatusOrUsages(t *testing.T) {
 }
 
 func TestReplaceOverlayDoesNotExtendBuiltInRoles(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	for dir, want := range map[string]bool{"config/default": true, "config/overlays/replace-crossplane": false} {
 		manifests, err := env.Cluster.Plane.Kubectl(t.Context(), "kustomize", framework.Path(dir))

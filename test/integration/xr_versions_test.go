@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -49,6 +50,7 @@ func omitsV1(env *framework.Env, obj *unstructured.Unstructured, group string) f
 }
 
 func TestComposedKindRemovesTheAppliedVersion(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.Parallel(t)
 	kind := scenario.PrivateKind(env, "disks", "Disk", extv1.NamespaceScoped)
 	script := func(spec map[string]any) scenario.Script {

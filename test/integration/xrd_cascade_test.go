@@ -18,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -57,6 +58,7 @@ func (s store) crd() *extv1.CustomResourceDefinition {
 
 // The test is serial, because it stops the garbage collector.
 func TestCascadingXRDOutlivesComposedResources(t *testing.T) {
+	label.Mark(t, label.Safety)
 	stores := []store{newStore(framework.New(t), v1.ScopeNamespaced), newStore(framework.New(t), v1.ScopeLegacyCluster)}
 	plane := framework.SharedCluster().Plane
 	framework.Must(t, plane.StopControllerManager())

@@ -23,6 +23,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -49,6 +50,7 @@ func deletionOf(group, kind, namespace, name string) string {
 }
 
 func TestClientWithoutCredentialsLearnsNothingFromAnyWebhook(t *testing.T) {
+	label.Mark(t, label.Safety)
 	op := startOperator(t)
 	createApps(t, "vault", "hidden")
 	usage := &unstructured.Unstructured{}
@@ -88,6 +90,7 @@ func TestClientWithoutCredentialsLearnsNothingFromAnyWebhook(t *testing.T) {
 }
 
 func TestWarningsNeedNoNewConfigurationAfterARestartOrAnUpgrade(t *testing.T) {
+	label.Mark(t, label.Safety)
 	first := startOperator(t)
 	createApps(t, "upgrade", "art")
 	first.waitForWebhooks("configmaps")

@@ -15,9 +15,11 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestStandbyChecksDeletionsForData(t *testing.T) {
+	label.Mark(t, label.Safety)
 	startOperator(t, inCluster(t, "leader"))
 	waitForLeader(t, "leader")
 	// The network selects the first pod by name.
@@ -38,6 +40,7 @@ func TestStandbyChecksDeletionsForData(t *testing.T) {
 }
 
 func TestBrokenAggregatedAPIDeniesANamespaceOnlyIfItHasProtectedKinds(t *testing.T) {
+	label.Mark(t, label.Safety)
 	startOperator(t).waitForWebhooks()
 	env := framework.New(t)
 	api := discovery.NewDiscoveryClientForConfigOrDie(cluster.Plane.AdminConfig())

@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -85,6 +86,7 @@ func waitForDeletionOutput(t *testing.T, args, want string) (output string) {
 }
 
 func TestWebhooksNameOnlyWhatTheUserMayList(t *testing.T) {
+	label.Mark(t, label.Safety)
 	op := startOperator(t)
 	createApps(t, "private", "hidden")
 	create(t, newApp("private-common", "own", "private-common/settings"))
@@ -126,6 +128,7 @@ func TestWebhooksNameOnlyWhatTheUserMayList(t *testing.T) {
 }
 
 func TestWebhooksRequireClientCertificate(t *testing.T) {
+	label.Mark(t, label.Safety)
 	start := func(name string) *operator {
 		return startOperator(t, func(o *app.Options, _ *rest.Config) {
 			o.WebhookClientAuth = webhooks.ClientAuth{CAFile: cluster.clientCAFile, Name: name}

@@ -12,10 +12,12 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // This operator has no validation webhook, which would deny these XRDs.
 func TestCollidingClaimNamesDeleteNothing(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newClaimEnv(t)
 	env.restartOperator()
 	claim := env.CreateClaim("db", nil)
@@ -39,6 +41,7 @@ func TestCollidingClaimNamesDeleteNothing(t *testing.T) {
 }
 
 func TestClaimsAreReconciledAfterClaimNamesIsRemoved(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newClaimEnv(t)
 	env.restartOperator()
 	xrd := claimtest.XRD(framework.Group, "Volume")

@@ -15,12 +15,14 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const misspelledSize = `{"type":"object","properties":{"spec":{"type":"object","properties":{
 	"sise":{"type":"string"},"tags":{"type":"object","additionalProperties":{"type":"string"}}}}}}`
 
 func TestXRDEditedWhileTheOperatorIsStoppedErasesNothing(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newClaimEnv(t)
 	operator := env.StartOperator()
 	xrd := claimtest.XRD(env.Namespace+".example.org", "Vault")

@@ -26,6 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // intercept passes each of the operator's requests to handle.
@@ -59,6 +60,7 @@ func TestRequiredResourceReachesTheClaimWithoutPolling(t *testing.T) {
 
 // The informer receives only a version of the claim that has no resourceRef yet.
 func TestStaleClaimDoesNotCreateASecondXR(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newClaimEnv(t)
 	env.restartOperator()
 	stale := env.CreateClaim("db", nil).DeepCopy()
@@ -103,6 +105,7 @@ func serveSnapshot(r *http.Request, obj *unstructured.Unstructured) *http.Respon
 }
 
 func TestXRWrittenByClientSideCrossplaneIsTakenOver(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newClaimEnv(t)
 	xr := env.NewXR(object{
 		"size": "s", "tags": object{"a": "1", "b": "2"}, "composeIn": env.Namespace, "compositionRef": claimtest.Named(databaseXRD().Name),

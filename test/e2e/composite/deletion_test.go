@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // deletionEnv is an operator with one Composition and the ConfigMap "settings".
@@ -41,6 +42,7 @@ type deletionEnv struct {
 
 func newDeletionEnv(t *testing.T, function functions.Handler, options ...framework.OperatorOption) *deletionEnv {
 	t.Helper()
+	label.Mark(t, label.Safety)
 	env := &deletionEnv{Env: framework.New(t), options: options}
 	env.operator = env.StartOperator(options...)
 	env.kind = env.SharedKind(framework.Sample)

@@ -16,12 +16,14 @@ import (
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // The tests in this file apply settings from "Differences from Crossplane" in
 // test/e2e/interop/DIFFERENCES.md.
 
 func TestWatchPolicyAllowsSecretsAcrossNamespaces(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, other := newEnv(t), newEnv(t)
 	env.GrantSecretRead()
 	env.StartOperator(framework.ExactCounts)

@@ -12,9 +12,11 @@ import (
 
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestForgedDependencyWatchStatusStartsNoWatch(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	first := env.StartOperator()
 	env.ServeFunction("reader", framework.ReaderFunction)

@@ -17,9 +17,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestReplacedXRFindsResourcesThatTheCacheLacks(t *testing.T) {
+	label.Mark(t, label.Safety)
 	proxy := framework.StartFaultProxy(t)
 	env, kind, _ := newEnvWithFunction(t, "from-spec", framework.FromSpecFunction, framework.NoGracePeriod, framework.ExactCounts,
 		func(_ *app.Options, cfg *rest.Config) { *cfg = *proxy.Config() })

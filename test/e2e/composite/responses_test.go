@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func (env *testEnv) allowComposingSecrets() {
@@ -44,6 +45,7 @@ func (env *testEnv) allowComposingSecrets() {
 }
 
 func TestDeletedSecretGetsNewPassword(t *testing.T) {
+	label.Mark(t, label.Safety)
 	for name, observed := range map[string]bool{"AfterItWasObserved": true, "BeforeItWasObserved": false} {
 		t.Run(name, func(t *testing.T) {
 			env := newEnv(t)

@@ -30,6 +30,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const (
@@ -162,6 +163,7 @@ func (env *testEnv) evolveSchema(xr, source *unstructured.Unstructured, setSchem
 }
 
 func TestSchemaChangeOfXRKind(t *testing.T) {
+	label.Mark(t, label.Safety)
 	for name, delay := range map[string]*crdEventDelay{"TimelyEvent": nil, "LateEvent": {}} {
 		t.Run(name, func(t *testing.T) {
 			env := newEnv(t)
@@ -182,6 +184,7 @@ func TestSchemaChangeOfXRKind(t *testing.T) {
 }
 
 func TestSchemaChangeOfDependency(t *testing.T) {
+	label.Mark(t, label.Safety)
 	for name, tc := range map[string]struct {
 		mode     watchv1alpha1.StoreMode
 		composed bool

@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func specWithRefs(refs ...any) map[string]any {
@@ -26,6 +27,7 @@ func specWithRefs(refs ...any) map[string]any {
 }
 
 func TestInventedKindsAffectOnlyTheirXR(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	env.StartOperator(framework.RetryAfter(time.Hour))
 	env.ServeFunction("reader", framework.ReaderFunction)

@@ -21,6 +21,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const labelAggregateToCrossplane = "rbac.crossplane.io/aggregate-to-crossplane"
@@ -54,12 +55,14 @@ func TestCrossplaneAggregationLabelGrantsAccess(t *testing.T) {
 
 // Crossplane stores the Operations of a Configuration even if it does not run them.
 func TestTakeoverStartsNoOperations(t *testing.T) {
+	label.Mark(t, label.Safety)
 	if optionsOf(t, podOf(t, replaceDir)).EnableOperations {
 		t.Error("the overlay enables Operations")
 	}
 }
 
 func TestCrossplaneUserRoles(t *testing.T) {
+	label.Mark(t, label.Safety)
 	s := &testCluster{t: t, plane: plane}
 	for role, tc := range map[string]struct{ allowed, denied string }{
 		"admin":  {"create rolebindings", "create clusterroles"},
@@ -99,6 +102,7 @@ func TestRBACManagerDeploymentMatchesOperator(t *testing.T) {
 }
 
 func TestTenantLeasesAndDeploymentsDoNotBlockStartup(t *testing.T) {
+	label.Mark(t, label.Safety)
 	s := newTestCluster(t, "")
 	if err := s.plane.ApplyKustomize(t.Context(), filepath.Join(configDir, "default")); err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -55,6 +56,7 @@ func (c *testCluster) create(manifest string, args ...any) {
 }
 
 func TestNamespacesAreGuardedFromTheFirstXRDOrProvider(t *testing.T) {
+	label.Mark(t, label.Safety)
 	c := newTestCluster(t, "")
 	framework.Must(t, c.plane.ApplyKustomize(t.Context(), framework.Path("config/default")))
 	stopRBAC, err := installation.StartRBACManager(t.Context(), c.plane, framework.OperatorOptions())

@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const (
@@ -260,6 +261,7 @@ func (c *testCluster) createManagedResource() {
 }
 
 func TestUpgradeAndUninstall(t *testing.T) {
+	label.Mark(t, label.Safety)
 	s := newTestCluster(t, "")
 	s.kubectl("apply", "-k", filepath.Join(configDir, "default"))
 	s.startOperator()

@@ -8,12 +8,15 @@ package install
 import (
 	"strings"
 	"testing"
+
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const keepNamespace = "crosswatch-keep-namespace"
 
 // No operator runs on the shared cluster, as when Crossplane keeps it from starting.
 func TestManifestsKeepTheNamespaceWithoutAnOperator(t *testing.T) {
+	label.Mark(t, label.Safety)
 	isDenied := func(namespace string) bool {
 		_, err := plane.Kubectl(t.Context(), "delete", "namespace", namespace, "--dry-run=server")
 		if err != nil && !strings.Contains(err.Error(), "crosswatch.io/keep=false") {

@@ -35,6 +35,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/nameserver"
 	"github.com/crosswatch-io/crosswatch/test/framework/recording"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
@@ -46,6 +47,7 @@ const (
 )
 
 func TestReplaceOverlayHasNoNamespace(t *testing.T) {
+	label.Mark(t, label.Safety)
 	for _, object := range render(t, replaceDir) {
 		if object.GetKind() == "Namespace" {
 			t.Errorf("the overlay has Namespace %q", object.GetName())
@@ -72,6 +74,7 @@ type takeover struct {
 
 func newTakeover(t *testing.T) *takeover {
 	t.Helper()
+	label.Mark(t, label.Safety)
 	audit := controlplane.AuditLog{Path: filepath.Join(t.TempDir(), "audit.log")}
 	cluster := newTestCluster(t, audit.Path)
 	cluster.kubectl("create", "namespace", crossplaneNamespace)

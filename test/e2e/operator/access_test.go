@@ -35,6 +35,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // Aggregated ClusterRoles.
@@ -45,6 +46,7 @@ const (
 )
 
 func TestXRDInReservedGroupIsRejected(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.StartOperator()
 	env.SharedKind(framework.Sample)
@@ -65,6 +67,7 @@ func TestXRDInReservedGroupIsRejected(t *testing.T) {
 // An XRD named after a CRD that it does not control must not give XR editors access to that CRD's
 // objects.
 func TestXRDGrantsNoAccessToUncontrolledCRD(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.StartOperator()
 	xrd := framework.XRD("Gadget", v1.ScopeNamespaced, framework.OpenSchema)
@@ -116,6 +119,7 @@ func (env *testEnv) serveAggregatedAPI(group string) (service *unstructured.Unst
 
 // An aggregated API has no CRD that would reveal the conflict.
 func TestXRDGrantsNoAccessToAggregatedAPI(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.StartOperator()
 	const group = "aggregated.crosswatch.io"
@@ -147,6 +151,7 @@ func TestXRDGrantsNoAccessToAggregatedAPI(t *testing.T) {
 
 // An unreachable aggregated API server might serve any resource.
 func TestXRDGrantsNoAccessToUnreachableAPIGroup(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.StartOperator()
 	const group = "unreachable.crosswatch.io"
@@ -217,6 +222,7 @@ func TestOperatorWorksWithoutRBACManager(t *testing.T) {
 
 // In the shared suite, this test would also see the permissions that other tests grant.
 func TestOperatorCannotWriteRBACObjects(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.WaitAllowed("create", "apps", "deployments") // the roles are aggregated
 	cfg, err := env.Cluster.OperatorConfig(t.Context())

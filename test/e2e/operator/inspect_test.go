@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // secretReader requires a Secret, and is given one as a credential.
@@ -33,6 +34,7 @@ func secretReader(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, erro
 }
 
 func TestInspectRecordsCallsAndRedactsSecrets(t *testing.T) {
+	label.Mark(t, label.Safety)
 	path := filepath.Join(t.TempDir(), "iterations.jsonl")
 	env := newEnv(t)
 	env.GrantSecretRead()

@@ -21,10 +21,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/opstest"
 )
 
 func TestCredentialsAreNotDisclosed(t *testing.T) {
+	label.Mark(t, label.Safety)
 	const password = "correct-horse-battery"
 	encoded := base64.StdEncoding.EncodeToString([]byte(password))
 	f := newOperationFixture(t)

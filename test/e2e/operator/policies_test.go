@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestWatchPolicyControlsCachingAndTriggers(t *testing.T) {
@@ -94,6 +95,7 @@ func (env *testEnv) forbidFullSecretLists(_ *app.Options, cfg *rest.Config) {
 }
 
 func TestXRCanRequireSecretsOnlyInItsNamespace(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.GrantSecretRead()
 	env.StartOperator(env.forbidFullSecretLists, framework.ExactCounts)

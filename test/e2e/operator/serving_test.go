@@ -15,6 +15,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // token creates a ServiceAccount in the test's namespace and returns a token for it.
@@ -27,6 +28,7 @@ func (env *testEnv) token(name string) string {
 }
 
 func TestMetricsRequireAuthorization(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	address := framework.FreeAddress(env.T)
 	env.StartOperator(func(o *app.Options, _ *rest.Config) { o.MetricsBindAddress = address })

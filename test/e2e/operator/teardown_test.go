@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/templates"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -126,6 +127,7 @@ func killAtWrite(databases map[string]*backedUpDatabase) framework.OperatorOptio
 
 // TestBackupExample follows examples/backup/README.md.
 func TestBackupExample(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newUsageEnv(t, framework.NoGracePeriod)
 	env.ServeFunction("function-go-templating", templates.Handle)
 	plane, dir := env.Cluster.Plane, framework.Path("examples/backup")

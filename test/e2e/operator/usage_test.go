@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -80,6 +81,7 @@ func (f *usageEnv) restart(options ...framework.OperatorOption) {
 }
 
 func TestAvailability(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newUsageEnv(t)
 	defer f.restart()
 	used, unused := f.AddConfigMap("used"), f.AddConfigMap("unused")
@@ -106,6 +108,7 @@ func TestAvailability(t *testing.T) {
 }
 
 func TestWebhooksDisabled(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newUsageEnv(t)
 	f.restart(func(o *app.Options, _ *rest.Config) { o.WebhookBindAddress, o.WebhookURL = "0", "" })
 	u := f.Add(usagetest.Kind, "u", "spec: {of: %s, reason: unenforced}", usagetest.Ref(f.AddConfigMap("a")))
@@ -136,6 +139,7 @@ func (l *writeLimiter) install(_ *app.Options, cfg *rest.Config) {
 }
 
 func TestCrashAtEachWrite(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newUsageEnv(t)
 	by := f.AddConfigMap("by")
 	var usages, used []*unstructured.Unstructured
@@ -163,6 +167,7 @@ func TestCrashAtEachWrite(t *testing.T) {
 }
 
 func TestUsageIsNotReadyWhileItsPredecessorRemovesTheLabel(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newUsageEnv(t)
 	a := f.AddConfigMap("handover")
 	previous := f.AddUsage("previous", "of: %s, reason: previous", usagetest.Ref(a))
@@ -213,6 +218,7 @@ func TestMissingPermission(t *testing.T) {
 }
 
 func TestUsedResourceIsNoLongerDesired(t *testing.T) {
+	label.Mark(t, label.Safety)
 	f := newUsageEnv(t, framework.NoGracePeriod)
 	kind := f.SharedKind(framework.Sample)
 	resources := strings.Replace(usagetest.StackResources(usagetest.Sibling("b")), "replayDeletion: true,", "", 1)

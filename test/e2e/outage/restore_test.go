@@ -24,6 +24,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const (
@@ -38,6 +39,7 @@ const (
 )
 
 func TestRestore(t *testing.T) {
+	label.Mark(t, label.Safety)
 	var original backup
 	t.Run("Backup", func(t *testing.T) {
 		c := newRestoreCluster(t)

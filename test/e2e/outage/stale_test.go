@@ -28,9 +28,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestLoneReplicaRecoversFromEtcdRestore(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newReplicaEnv(t, "Loner")
 	env.startReplica()
 	env.populate()
@@ -49,6 +51,7 @@ func TestLoneReplicaRecoversFromEtcdRestore(t *testing.T) {
 }
 
 func TestStandbyPreservesRestoredObject(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newReplicaEnv(t, "Heir")
 	leader := env.startReplica(elected, func(o *app.Options, _ *rest.Config) {
 		// The standby must wait for the restored Lease to expire.
@@ -70,6 +73,7 @@ func TestStandbyPreservesRestoredObject(t *testing.T) {
 
 // No resource version decreases here, so only the lists before the election reveal the stale cache.
 func TestStandbyRelistsOnElection(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newReplicaEnv(t, "Candidate")
 	leader := env.startReplica(elected)
 	env.populate()
@@ -84,6 +88,7 @@ func TestStandbyRelistsOnElection(t *testing.T) {
 }
 
 func TestStaleXRDoesNotAdoptItsOrphanedResources(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newReplicaEnv(t, "Parent")
 	env.startReplica(proxied)
 	env.populate()
@@ -117,6 +122,7 @@ func TestStaleXRDoesNotAdoptItsOrphanedResources(t *testing.T) {
 // while the XR is paused, so any later reconcile of the XR would update the Gadget and restore its
 // owner reference.
 func TestPausedXRCanBeDeletedWithoutItsResources(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newReplicaEnv(t, "Guardian")
 	env.startReplica(proxied)
 	env.populate()

@@ -20,6 +20,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 )
 
@@ -49,6 +50,7 @@ func (k *writeKiller) intercept(next http.RoundTripper, req *http.Request) (*htt
 }
 
 func TestInstallAndUpgradeSurviveKillAtEachWrite(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.New(t))
 	operator := startOperator(p.Env)
 	pkgtest.WaitHealthy(p.Env, p.Install(pkgv1.Configurations, "marker:v1"))

@@ -20,6 +20,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -40,6 +41,7 @@ func withWebhooks(env *framework.Env) framework.OperatorOption {
 }
 
 func TestProviderIsProtectedWhileTheOperatorIsDown(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := pkgtest.NewPublisher(framework.New(t))
 	serve := withWebhooks(p.Env)
 	operator := startOperator(p.Env, serve)

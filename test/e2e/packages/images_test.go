@@ -22,11 +22,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xpkg/cosign"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 func TestMovedTagCannotBypassVerification(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	sigstore := registry.NewSigstore()
 	trustedRoot, err := sigstore.WriteTrustedRoot(t.TempDir())

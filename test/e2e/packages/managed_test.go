@@ -23,11 +23,13 @@ import (
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 func TestNarrowedPolicyAffectsOnlyNewDefinitions(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	c := pkgtest.NewCatalog(env)
 	startOperator(env)
@@ -92,6 +94,7 @@ func TestXRNamesTheInactiveMRDOfItsResource(t *testing.T) {
 }
 
 func TestProviderIsProtectedWhileItHasResources(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	c := pkgtest.NewCatalog(env)
 	protect := func(o *app.Options, _ *rest.Config) { o.Packages.ProviderDeletionProtection = true }
@@ -154,6 +157,7 @@ func TestProviderIsProtectedWhileItHasResources(t *testing.T) {
 }
 
 func TestDeletedMRDKeepsResourcesAndProtection(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	c := pkgtest.NewCatalog(env)
 	startOperator(env, func(o *app.Options, _ *rest.Config) { o.Packages.ProviderDeletionProtection = true })

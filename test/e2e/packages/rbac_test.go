@@ -16,11 +16,13 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 func TestRestartedRBACManagerWritesOnlyWhatChanged(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	startOperator(env)
 	group := pkgtest.Group(env)

@@ -25,6 +25,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -88,6 +89,7 @@ func (p *largeProvider) startPod(revision pkgv1.Revision) (*appsv1.Deployment, *
 }
 
 func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := newLargeProvider(framework.New(t), 5)
 	changed, edited, editedCRD, unchanged := p.crds[0], p.crds[1], p.crds[2], p.crds[3:]
 	var blocked sync.Map // MRD names
@@ -160,6 +162,7 @@ func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
 
 // The ServiceAccount can have annotations from other tools, such as those that grant cloud credentials.
 func TestNamedServiceAccountSurvivesPruningWhileThePreviousPodRuns(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := newLargeProvider(framework.New(t), 1)
 	startOperator(p.Env)
 	_, useConfig := pkgtest.CreateRuntimeConfig(p.Env)
@@ -180,6 +183,7 @@ func TestNamedServiceAccountSurvivesPruningWhileThePreviousPodRuns(t *testing.T)
 
 // The write of a reverted revision lands after its successor has found the MRD unchanged.
 func TestRevertRepairsMRDThatItSkipped(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := newLargeProvider(framework.New(t), 1)
 	mrd, schema := pkgtest.MRD(p.crds[0].Name), p.crds[0].Spec.Versions[0].Schema.OpenAPIV3Schema
 	proceed, landed := make(chan struct{}), make(chan struct{})
@@ -219,6 +223,7 @@ func TestRevertRepairsMRDThatItSkipped(t *testing.T) {
 }
 
 func TestPrunedRevisionLeavesCRDThatNoMRDHasAdopted(t *testing.T) {
+	label.Mark(t, label.Safety)
 	p := newLargeProvider(framework.New(t), 1)
 	crd := p.crds[0]
 	var blocked atomic.Bool

@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/golden"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // pluginRunner runs the plugin in one namespace of a cluster.
@@ -77,6 +78,7 @@ func siteFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, erro
 
 // This test is not parallel, because the XRs of other tests can require ConfigMaps in all namespaces.
 func TestTraceDependentsAndDiffCommands(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	kind := env.DefineKind("Site")
 	env.ServeFunction("site", siteFunction)

@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/plugin/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // bindUser binds the ClusterRoles to a user, and returns the flag that impersonates it.
@@ -36,6 +37,7 @@ func bindUser(env *framework.Env, roles ...string) string {
 
 // This test is not parallel, because it restarts the operator.
 func TestDeclaredRequirementsOfPausedAndFailingXRsAreKnownAfterARestart(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env, shared := framework.New(t), framework.New(t)
 	kind := env.DefineKind("Stalled")
 	server := env.ServeFunction("stalled", framework.FromSpecFunction)

@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // addComposition adds a second Composition with its own function, and returns its name.
@@ -111,6 +112,7 @@ func followerFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, 
 }
 
 func TestDiffPreviewsTheReactionsOfOtherXRs(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newPreviewEnv(t, "LeadingFleet")
 	other, _ := env.addComposition(followerFunction)
 	t.Cleanup(func() { env.DeleteAll(env.kind) })

@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/plugin/standalone"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // A commit changes testdata/repository.yaml.
@@ -99,6 +100,7 @@ var commits = map[string]commit{
 }
 
 func TestDiffOfCommits(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	c := startRehearsalCluster(t)
 	operator := c.startOperator()

@@ -15,9 +15,11 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestPreviewOfXRDChanges(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newPreviewEnv(t, "RedefinedFleet")
 	env.WaitReady(env.CreateXR(env.kind, "a", map[string]any{"flagship": "large"}), env.CreateXR(env.kind, "b", nil))
 	stored := framework.XRD(env.kind.Kind, v1.ScopeNamespaced, framework.OpenSchema)

@@ -23,11 +23,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
 // This test is not parallel, because it restarts the operator with webhooks.
 func TestDiffPredictsTheDenialsOfAdmission(t *testing.T) {
+	label.Mark(t, label.Safety)
 	serveWebhooks(framework.New(t))
 	env := newPreviewEnv(t, "Vault", func(xrd *v1.CompositeResourceDefinition) {
 		xrd.Spec.Scope = new(v1.ScopeLegacyCluster)

@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const (
@@ -152,6 +153,7 @@ func (c *rehearsalCluster) checkMissingPermissions(t *testing.T) {
 }
 
 func TestDiffShowsNamesAndTemplatesThatOccurInASecret(t *testing.T) {
+	label.Mark(t, label.Safety)
 	allowSecrets(framework.New(t))
 	env := newPreviewEnv(t, "PublicFleet")
 	const password = "Xk29fjw1-password"

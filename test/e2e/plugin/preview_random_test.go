@@ -37,6 +37,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
 
@@ -398,6 +399,7 @@ func (r *fleetRepository) commit(next fleetFiles) (effect string) {
 // The function ignores observed resources, so the first reconcile makes all writes. SEED and SEEDS
 // select other commits.
 func TestDiffPassesOnlyHarmlessRandomCommits(t *testing.T) {
+	label.Mark(t, label.Safety)
 	effects := map[string]int{}
 	for _, seed := range framework.Seeds(2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

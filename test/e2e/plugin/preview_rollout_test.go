@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
@@ -53,6 +54,7 @@ func partsFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 }
 
 func TestDiffShowsWhatPresentRevisionsLoseToASharedInput(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newPreviewEnv(t, "Armory")
 	env.function.Handle(partsFunction)
 	parts := func(red, blue string) *unstructured.Unstructured {

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/plugin/predict"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
 
@@ -57,6 +58,7 @@ func TestPreviewRunsTheTeardownPipeline(t *testing.T) {
 
 // This test is not parallel, because it reads process-wide metrics.
 func TestPreviewHasNoSideEffects(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newPreviewEnv(t, "AuditedFleet")
 	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, err := fleetFunction(env.Namespace)(req)
@@ -195,6 +197,7 @@ func allowSecrets(env *framework.Env) {
 }
 
 func TestPreviewProtectsSecrets(t *testing.T) {
+	label.Mark(t, label.Safety)
 	allowSecrets(framework.New(t))
 	env := newPreviewEnv(t, "SecretFleet")
 	env.function.Handle(framework.LoginFunction)
@@ -226,6 +229,7 @@ func TestPreviewProtectsSecrets(t *testing.T) {
 }
 
 func TestPreviewRejectsBadInput(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newPreviewEnv(t, "InvalidFleet")
 	site := env.site("east", "blue", nil)
 	env.expectInvalid(proposeApply(site, env.site("east", "green", nil)), "more than once")

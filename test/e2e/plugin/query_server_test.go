@@ -34,6 +34,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -47,6 +48,7 @@ func bypassAPIServer(env *framework.Env, cfg *rest.Config) *rest.Config {
 }
 
 func TestQueryAuthentication(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	env := framework.New(t)
 	admin, tenant := env.Cluster.Plane.AdminConfig(), userConfig(env, "tenant")
@@ -134,6 +136,7 @@ func (l *leaseRollback) wrap(next http.RoundTripper) http.RoundTripper {
 
 // This test is not parallel, because it replaces the shared operator.
 func TestQueryStandbyAndFailover(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := framework.New(t)
 	var blocked atomic.Bool
 	released := make(chan struct{})

@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // specAsScript runs the scripted function with the XR's spec.script as its input.
@@ -169,6 +170,7 @@ func TestQueryIncludesClaims(t *testing.T) {
 // A tenant's responses must be identical, byte for byte, before and after another namespace is
 // filled with objects that are connected to the tenant's.
 func TestQueryIsolatesNamespaces(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	env, other := framework.New(t), framework.New(t)
 	kind := defineQueriedKind(env, "Isolated", specAsScript)

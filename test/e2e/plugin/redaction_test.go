@@ -22,10 +22,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // This test is not parallel, because it restarts the operator with --inspect.
 func TestEchoedSecretIsNotDisclosed(t *testing.T) {
+	label.Mark(t, label.Safety)
 	setup, calls := framework.New(t), filepath.Join(t.TempDir(), "calls.jsonl")
 	allowSecrets(setup)
 	restart := func(edits ...func(*app.Options)) {

@@ -47,6 +47,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
 
@@ -235,6 +236,7 @@ func (c *rehearsalCluster) report(wantCode int, stdin string, args ...string) *r
 }
 
 func TestRehearsalPredictsTheTakeover(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	c := startRehearsalCluster(t)
 	predecessor := c.startOperator()

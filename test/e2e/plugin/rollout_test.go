@@ -36,6 +36,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
@@ -182,6 +183,7 @@ func (env *rolloutEnv) interfering(do func()) string {
 }
 
 func TestRolloutCommands(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	base := framework.New(t)
 	env := newRolloutEnv(t, base, base.DefineKind("Convoy"))
@@ -258,6 +260,7 @@ func TestRolloutCommands(t *testing.T) {
 }
 
 func TestRolloutStatusShowsTheProviderMessageOnlyToItsReaders(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	base := framework.New(t)
 	rollouttest.RunProvider(base)
@@ -291,6 +294,7 @@ func TestRolloutStatusShowsTheProviderMessageOnlyToItsReaders(t *testing.T) {
 }
 
 func TestRolloutCommandsExplainConsumers(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	base := framework.New(t)
 	rollouttest.RunProvider(base)
@@ -329,6 +333,7 @@ func TestRolloutCommandsExplainConsumers(t *testing.T) {
 }
 
 func TestFullPromotionRepairsAllXRs(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	base := framework.New(t)
 	env := newRolloutEnv(t, base, base.DefineKind("Ferry"))
@@ -357,6 +362,7 @@ func TestFullPromotionRepairsAllXRs(t *testing.T) {
 }
 
 func TestAbortShowsItsEffectAndAsks(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	base := framework.New(t)
 	env := newRolloutEnv(t, base, base.DefineKind("Dinghy"))

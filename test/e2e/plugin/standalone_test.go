@@ -17,6 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/plugin/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
 
@@ -80,6 +81,7 @@ func (c *rehearsalCluster) authorizeCrossplane() {
 // TestDiffPredictsEitherEngine previews the same changes for both engines. TestDiffPredictsCrossplane, in test/e2e/interop,
 // compares the predictions for Crossplane with the real one.
 func TestDiffPredictsEitherEngine(t *testing.T) { //nolint:tparallel // The engine changes between the subtests.
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	c := startRehearsalCluster(t)
 	operator := c.startOperator()

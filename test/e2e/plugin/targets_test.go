@@ -16,6 +16,7 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func assertOmits(t *testing.T, output string, texts ...string) {
@@ -28,6 +29,7 @@ func assertOmits(t *testing.T, output string, texts ...string) {
 }
 
 func TestTraceOfCategoriesAndAllNamespaces(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	env, other := framework.New(t), framework.New(t)
 	r := newPluginRunner(t, env.Cluster.Plane, env.Namespace)
@@ -53,6 +55,7 @@ func TestTraceOfCategoriesAndAllNamespaces(t *testing.T) {
 }
 
 func TestDependentsOfFunctionsAndCompositions(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	env, other := newPreviewEnv(t, "UsingFleet"), framework.New(t)
 	first, second := env.Namespace, env.Namespace+"-next"

@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/plugin/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // whyUser runs the why command with one user's kubeconfig.
@@ -56,6 +57,7 @@ func (u whyUser) waitFor(code int, pattern string, args ...string) (output strin
 }
 
 func TestWhy(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	env, other := framework.New(t), framework.New(t)
 	settings := other.ConfigMap("private-settings", nil, map[string]string{"value": "small"})
@@ -155,6 +157,7 @@ func TestWhyExplainsATeardown(t *testing.T) {
 }
 
 func TestWhyFollowsClaim(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	env := framework.New(t)
 	env.ServeFunction("why-claim", framework.ReaderFunction)

@@ -16,9 +16,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestClaimsAndHeldDeletionsFollowTheirXRD(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.startShard(shard.Default)
 	a := env.startShard("a")

@@ -25,6 +25,7 @@ import (
 	plugin "github.com/crosswatch-io/crosswatch/internal/plugin/app"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/queryclient"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // installQueryAPI installs the API for one test, and returns the address that it is routed to.
@@ -92,6 +93,7 @@ func proposeValue(configMap, value string) string {
 }
 
 func TestPluginCoversAllShards(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.startShard(shard.Default, "--query-bind-address="+env.installQueryAPI())
 	westAddress := framework.FreeAddress(t)

@@ -14,11 +14,13 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
 // The default shard collects revisions, and another shard runs the rollout.
 func TestRolloutOnAnotherShardKeepsItsStableRevision(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.StartOperator(collectRevisions)
 	env.StartOperator(func(o *app.Options, _ *rest.Config) { o.Shard, o.LeaderElect = "west", true })

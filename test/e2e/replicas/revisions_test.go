@@ -27,6 +27,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func collectRevisions(o *app.Options, _ *rest.Config) {
@@ -113,6 +114,7 @@ func (h *revisionHistory) use(kind schema.GroupVersionKind, name, fields string)
 }
 
 func TestUnusedRevisionsAreCollected(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	env.StartOperator(collectRevisions)
 	env.ServeFunction("compose", framework.FromSpecFunction)
@@ -152,6 +154,7 @@ func TestUnusedRevisionsAreCollected(t *testing.T) {
 }
 
 func TestRevisionsAreKeptWhileTheirUsersAreUnknown(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	var unlistable atomic.Bool
 	var failedLists atomic.Int64
@@ -195,6 +198,7 @@ func TestRevisionsAreKeptWhileTheirUsersAreUnknown(t *testing.T) {
 // The collector decides to delete four revisions. Before its first deletion arrives, XRs on another
 // shard begin to use three of them, and the Composition is reverted to the fourth.
 func TestXRsWaitForRevisionsThatCameIntoUseDuringCollection(t *testing.T) {
+	label.Mark(t, label.Safety)
 	env := newEnv(t)
 	var deleting atomic.Bool
 	release := make(chan struct{})

@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -118,6 +119,7 @@ func unregisterWebhooks(t *testing.T) {
 
 // The shards run without the query API.
 func TestStatusesAndDeletionChecksCoverAllShards(t *testing.T) {
+	label.Mark(t, label.Safety)
 	unregisterWebhooks(t)
 	env := newEnv(t)
 	env.startShardWithWebhooks(shard.Default)

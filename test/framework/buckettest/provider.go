@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // LabelTest assigns a cluster-scoped managed resource to a test. Its value is the test's namespace.
@@ -73,9 +74,11 @@ type request struct {
 }
 
 // Start runs a provider until the test ends, and then removes the remaining managed resources.
-// Call it before creating XRs or managed resources, so that it still runs during their cleanup.
+// Call it before creating XRs or managed resources, so that it still runs during their cleanup. It marks
+// the test with label.Safety.
 func Start(env *framework.Env) *Provider {
 	env.T.Helper()
+	label.Mark(env.T, label.Safety)
 	ensureInstalled(env, roleName, kinds...)
 	p := &Provider{
 		AccountName: env.Namespace, env: env, root: env.T.TempDir(), accounts: map[string]*Account{},

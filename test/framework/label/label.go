@@ -25,6 +25,9 @@ const (
 	Real Label = "real"
 	// RealInAll scenarios also run on a real API server, but only in make test-all.
 	RealInAll Label = "real-in-all"
+	// Safety tests show that no data is lost, or that tenants are isolated. One failure fails the gate,
+	// because a rare fault looks like a flaky test.
+	Safety Label = "safety"
 )
 
 // selected has the name of each top-level test that has a label of ONLY_LABELS.
@@ -36,6 +39,9 @@ func Mark(t *testing.T, l Label) {
 	t.Helper()
 	if lists("SKIP_LABELS", l) {
 		t.Skipf("SKIP_LABELS has the label %s", l)
+	}
+	if l == Safety && os.Getenv("CROSSWATCH_TEST_RERUN") != "" {
+		t.Fatal("a test of lost data or tenant isolation is not run again: see its first failure")
 	}
 	if lists("ONLY_LABELS", l) {
 		selected.Store(topLevel(t), true)

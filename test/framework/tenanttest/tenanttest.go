@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 type object = map[string]any
@@ -67,6 +68,7 @@ type Platform struct {
 // NewPlatform starts a parallel test.
 func NewPlatform(t *testing.T) Platform {
 	t.Helper()
+	label.Mark(t, label.Safety)
 	p := Platform{Env: framework.Parallel(t)}
 	p.Server = p.ServeFunction("platform", p.compose)
 	for name, kind := range map[string]schema.GroupVersionKind{"app": framework.AppKind, "nested": framework.ClusterAppKind, "team": framework.XTeamKind} {

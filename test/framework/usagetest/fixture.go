@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // The kinds of Usages and of the objects that they protect.
@@ -216,5 +217,6 @@ func (f Fixture) AuditFromNow() controlplane.AuditLog {
 // New starts a parallel test on the shared operator.
 func New(t *testing.T) Fixture {
 	t.Helper()
+	label.Mark(t, label.Safety)
 	return Fixture{Env: framework.Parallel(t)}
 }

@@ -23,9 +23,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/test/framework/enginetest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestNamespacedPolicyNeedsOnlyRoles(t *testing.T) {
+	label.Mark(t, label.Safety)
 	cfg, grant := newUser(t, "tenant")
 	fx := enginetest.New(t, cfg)
 	grant("coordination.k8s.io", "leases", "list", "watch")
@@ -60,6 +62,7 @@ func TestNamespacedPolicyNeedsOnlyRoles(t *testing.T) {
 }
 
 func TestForbiddenNamespaceDoesNotAffectOthers(t *testing.T) {
+	label.Mark(t, label.Safety)
 	cfg, grant := newUser(t, "closed")
 	fx := enginetest.New(t, cfg, func(c *engine.Config) { c.Timing.Watch = 2 * time.Second })
 	grant("coordination.k8s.io", "leases", "list", "watch")

@@ -14,10 +14,12 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/test/framework/enginetest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // An API server that loads a CRD update late closes the watches that it served with the old schema.
 func TestWatchClosedSoonAfterCRDUpdateInvalidatesCache(t *testing.T) {
+	label.Mark(t, label.Safety)
 	t.Parallel()
 	watches := &enginetest.Outage{Resource: "laggards"}
 	fx := enginetest.New(t, watches.Config(admin))
