@@ -31,8 +31,8 @@ func (k keychain) Resolve(target authn.Resource) (authn.Authenticator, error) {
 	return k.ResolveContext(context.Background(), target)
 }
 
-// ResolveContext guards the Azure credential helper, which would send the pod's token to a host
-// such as x.azurecr.io.example.com. Any package can name such a host in a dependency.
+// ResolveContext keeps a host such as x.azurecr.io.example.com from the Azure credential helper,
+// whatever that helper checks itself. Any package can name such a host in a dependency.
 func (k keychain) ResolveContext(ctx context.Context, target authn.Resource) (authn.Authenticator, error) {
 	if host := target.RegistryStr(); strings.Contains(host, ".azurecr.") && !azureHost.MatchString(host) {
 		return authn.Anonymous, nil
