@@ -57,12 +57,18 @@ func replacePolicies(patch map[string]any, o *model.Observation, spec map[string
 // DetachPatch removes all owners, because the garbage collector would delete the object after the last of
 // them. It keeps the resource name and marks the object as detached: its XR then observes it again after
 // a revert, and any other XR needs an approval to adopt it. No Usage replays an earlier attempt to delete it.
+//
+// A Secret keeps xr.LabelKeptFor, by which admission selects it. The garbage collector may have sent its request
+// already, and before Kubernetes 1.34 that request also deletes an object that has changed since.
 func DetachPatch(o *model.Observation) map[string]any {
 	annotations := map[string]any{v1.AnnotationPrune: nil, v1.AnnotationHeld: nil, protectionv1beta1.AnnotationDeletionAttempt: nil}
 	if owner := metav1.GetControllerOfNoCopy(o.Object); owner != nil && o.Name != "" {
 		annotations[v1.AnnotationDetached] = owner.UID
 	}
-	labels := map[string]any{xr.LabelTeardownGuard: nil, xr.LabelKeptFor: nil}
+	labels := map[string]any{xr.LabelTeardownGuard: nil}
+	if !protection.IsSecret(o.Object) {
+		labels[xr.LabelKeptFor] = nil
+	}
 	return map[string]any{"metadata": map[string]any{"ownerReferences": nil, "labels": labels, "annotations": annotations}}
 }
 
@@ -82,8 +88,8 @@ func DetachSecretPatch(mr metav1.Object) map[string]any {
 	return patch
 }
 
-// KeepPatch detaches a Secret with xr.LabelKeptFor that is about to be deleted. One that no XR has composed
-// keeps the label, because a provider's reconcile in progress can restore the owner reference.
+// KeepPatch detaches a Secret with xr.LabelKeptFor that is about to be deleted. The Secret keeps the label,
+// also because a provider's reconcile in progress can restore the owner reference.
 //
 // A managed resource with the label is set to orphan instead, and can then be deleted. A detached one would keep
 // its ProviderConfig in use, and would compete with a successor. The patch is nil for an object that may be deleted.
