@@ -5,11 +5,13 @@ package hack
 
 import (
 	"archive/tar"
+	"archive/zip"
 	"bytes"
 	"compress/gzip"
 	"crypto/sha512"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -50,6 +52,65 @@ func TestInstallDownloadsEnvtest(t *testing.T) {
 			}
 		})
 	}
+}
+
+// envtest publishes no kube-controller-manager.
+func TestInstallCompilesTheGarbageCollectorOfTheSelectedVersion(t *testing.T) {
+	if _, err := exec.LookPath("curl"); err != nil {
+		t.Skip("the download needs curl")
+	}
+	dir := t.TempDir() + "/bin/k8s"
+	install := exec.CommandContext(t.Context(), "controlplane/install.sh", dir, "kube-apiserver", "kube-controller-manager")
+	install.Env = append(os.Environ(), "CONTROLPLANE=envtest", "ENVTEST_INDEX="+serveReleases(t, "1.30.2"), "KUBERNETES=1.30",
+		"KUBEBUILDER_ASSETS=", "no_proxy=*", "GOPROXY="+serveKubernetesModules(t), "GOSUMDB=off", "GOMODCACHE="+t.TempDir(),
+		"GOFLAGS=-modcacherw "+os.Getenv("GOFLAGS"))
+	if out, err := install.CombinedOutput(); err != nil {
+		t.Fatalf("%v:\n%s", err, out)
+	}
+	out, err := exec.CommandContext(t.Context(), dir+"/kube-controller-manager").CombinedOutput()
+	if want := "v1.30.2"; err != nil || string(out) != want {
+		t.Errorf("kube-controller-manager printed %q with the error %v, want %q", out, err, want)
+	}
+}
+
+// serveKubernetesModules returns the URL of a module proxy with a Kubernetes 1.30.2 whose kube-controller-manager
+// prints its version. As upstream, it needs a staging module that only a replacement makes available.
+func serveKubernetesModules(t *testing.T) string {
+	t.Helper()
+	modules := map[string]map[string]string{
+		"k8s.io/kubernetes@v1.30.2": {
+			"go.mod": "module k8s.io/kubernetes\ngo 1.22\nrequire k8s.io/component-base v0.0.0\n" +
+				"replace (\n\tk8s.io/component-base => ./staging/src/k8s.io/component-base\n)\n",
+			"cmd/kube-controller-manager/main.go": `package main; import "k8s.io/component-base/version"; func main() { print(version.Get()) }`,
+		},
+		"k8s.io/component-base@v0.30.2": {
+			"go.mod":             "module k8s.io/component-base\ngo 1.22\n",
+			"version/version.go": "package version; var gitVersion string; func Get() string { return gitVersion }",
+		},
+	}
+	served := fstest.MapFS{}
+	for module, sources := range modules {
+		var content bytes.Buffer
+		archive := zip.NewWriter(&content)
+		for name, source := range sources {
+			file, err := archive.Create(module + "/" + name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, _ = io.WriteString(file, source) // Close reports the error.
+		}
+		if err := archive.Close(); err != nil {
+			t.Fatal(err)
+		}
+		path, version, _ := strings.Cut(module, "@")
+		base := path + "/@v/" + version
+		served[base+".info"] = &fstest.MapFile{Data: fmt.Appendf(nil, `{"Version":%q}`, version)}
+		served[base+".mod"] = &fstest.MapFile{Data: []byte(sources["go.mod"])}
+		served[base+".zip"] = &fstest.MapFile{Data: content.Bytes()}
+	}
+	server := httptest.NewServer(http.FileServerFS(served))
+	t.Cleanup(server.Close)
+	return server.URL
 }
 
 // corruptVersion is served with other content than its checksum describes.

@@ -17,7 +17,8 @@ jobs:
       matrix:
         include:
         - {name: oldest-kubernetes, run: make test-all KUBERNETES=1.30}
-        - {name: newest-kubernetes, run: make test-all KUBERNETES=1.37}
+        - {name: default-kubernetes, run: make test-all KUBERNETES=1.37}
+        - {name: newest-kubernetes, run: make test-all KUBERNETES=1.38}
         - {name: race, run: make test-all CGO_ENABLED=1 TESTFLAGS=-race}
         - {name: simulated, run: hack/simulate.sh 3h make test-sim CRASH_EVERY=1}
         - {name: scenarios-on-a-real-server, run: make test-sim SERVER=real SEEDS=10}

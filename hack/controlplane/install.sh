@@ -8,7 +8,8 @@
 #   hack/controlplane/install.sh $PWD/bin/k8s etcd kube-apiserver kubectl [kube-controller-manager]
 #
 # The binaries come from KUBEBUILDER_ASSETS if it is set, and otherwise from the first source that
-# works. A binary that the source lacks is built from the modules in the adjacent go.mod.
+# works. A binary that the source lacks is compiled for the API server's version of Kubernetes,
+# because the garbage collectors of two versions send different requests.
 #
 #   KUBERNETES=1.30      selects a minor version instead of the source's default
 #   CONTROLPLANE=source  tries only this source: envtest, conda or source
@@ -20,7 +21,7 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 envtest_default=1.37.0
 envtest_index=${ENVTEST_INDEX:-https://raw.githubusercontent.com/kubernetes-sigs/controller-tools/v0.23.0/envtest-releases.yaml}
 conda_default=1.34.3
-source_version=$(awk '$1 == "k8s.io/kubernetes" { print substr($2, 2) }' "$here/go.mod")
+pinned_version=$(awk '$1 == "k8s.io/kubernetes" { print substr($2, 2) }' "$here/go.mod")
 stall_seconds=15
 
 minor=${KUBERNETES:-}
@@ -49,6 +50,17 @@ download() {
 
 sha512() {
 	if command -v sha512sum >/dev/null; then sha512sum "$1"; else shasum -a 512 "$1"; fi | cut -d ' ' -f 1
+}
+
+# Prints the version of the installed API server, such as 1.30.3, or else the version to compile.
+kubernetes_version() {
+	if [[ -x $dir/kube-apiserver ]]; then
+		"$dir/kube-apiserver" --version | sed -E 's/^[^0-9]*([0-9]+\.[0-9]+\.[0-9]+).*/\1/'
+	elif [[ -z $minor || $pinned_version == "$minor".* ]]; then
+		echo "$pinned_version"
+	else
+		(cd / && go list -m -f '{{slice .Version 1}}' "k8s.io/kubernetes@v$minor")
+	fi
 }
 
 # Each from_ function prints a reason and returns nonzero if its source is unavailable. They run in a
@@ -96,11 +108,8 @@ from_conda() {
 }
 
 from_source() {
-	if [[ -n $minor && $source_version != "$minor".* ]]; then
-		info "hack/controlplane/go.mod has only Kubernetes $source_version"
-		return 1
-	fi
-	info "compiling Kubernetes takes minutes. With micromamba in PATH, it is downloaded instead"
+	kubernetes_version >/dev/null || return
+	info "compiling Kubernetes takes minutes. With micromamba in PATH, it is downloaded if conda-forge has it"
 }
 
 # Replaces the directory with the binaries of the first source that works.
@@ -118,14 +127,35 @@ choose_source() {
 	die "cannot install Kubernetes${minor:+ $minor}: allow access to github.com, install micromamba, or set KUBEBUILDER_ASSETS"
 }
 
+# Writes a module like the adjacent one, for another version of Kubernetes.
+write_module() {
+	local version=$1 upstream
+	upstream=$(cd / && go list -m -f '{{.GoMod}}' "k8s.io/kubernetes@v$version")
+	mkdir -p "$dir/module"
+	{
+		echo "module controlplane"
+		grep '^go ' "$here/go.mod"
+		echo "require k8s.io/kubernetes v$version"
+		awk -v staged="v0.${version#1.}" '$3 ~ /^\.\/staging\// { print "replace", $1, "=>", $1, staged }' "$upstream"
+	} >"$dir/module/go.mod"
+}
+
+# The adjacent module compiles faster, because it shares its packages with the operator.
 build() {
-	local package=k8s.io/kubernetes/cmd/$1 variable=k8s.io/component-base/version minor_and_patch=${source_version#1.}
-	case $1 in
-	etcd) package=go.etcd.io/etcd/server/v3 ;;
-	kube-controller-manager) package=./kube-controller-manager ;;
-	esac
-	local ldflags="-X $variable.gitVersion=v$source_version -X $variable.gitMajor=1 -X $variable.gitMinor=${minor_and_patch%.*}"
-	(cd "$here" && ../go-build.sh "$dir/$1" "$ldflags" "$package")
+	local name=$1 module=$here package=k8s.io/kubernetes/cmd/$1 flags=${GOFLAGS:-} version
+	version=$(kubernetes_version)
+	if [[ $name == etcd ]]; then
+		package=go.etcd.io/etcd/server/v3
+	elif [[ $pinned_version != "${version%.*}".* ]]; then
+		write_module "$version"
+		module=$dir/module
+		flags+=" -mod=mod"
+	elif [[ $name == kube-controller-manager ]]; then
+		package=./kube-controller-manager
+	fi
+	local variable=k8s.io/component-base/version minor_and_patch=${version#1.}
+	local ldflags="-X $variable.gitVersion=v$version -X $variable.gitMajor=1 -X $variable.gitMinor=${minor_and_patch%.*}"
+	(cd "$module" && GOFLAGS=$flags "$here/../go-build.sh" "$dir/$name" "$ldflags" "$package")
 }
 
 [[ $# -gt 1 && $1 =~ ^/.*/bin/k8s[^/]*$ ]] || die "usage: $0 /PATH/bin/k8s BINARY..."
@@ -138,7 +168,7 @@ shift
 if [[ $assets -ef $dir ]]; then assets=; fi
 if [[ -n $assets ]]; then sources=KUBEBUILDER_ASSETS; fi
 
-inputs="$envtest_default $conda_default $source_version $dir $assets"
+inputs="$envtest_default $conda_default $pinned_version $dir $assets"
 is_current() {
 	[[ -f $dir/.inputs && -x $dir/kube-apiserver ]] || return
 	[[ $(<"$dir/.inputs") == "$inputs" && $sources == *$(<"$dir/.source")* ]]
