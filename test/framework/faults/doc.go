@@ -11,6 +11,7 @@
 //   - [Proxy.Cut] terminates open watches.
 //   - [Proxy.Freeze] keeps watches open but forwards nothing.
 //   - [Proxy.Inject] delays, hangs or fails requests, or drops their responses.
+//   - [Proxy.DelayAtRandom] delays all messages, to expose the races of a test.
 //
 // To simulate compaction, inject status 410 on [Continuing] and cut the open watches. Check
 // [Injection.Hits] to verify that a fault took effect.

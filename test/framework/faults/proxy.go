@@ -33,8 +33,10 @@ type Proxy struct {
 	identity  tls.Certificate
 	transport *http.Transport
 	forward   *httputil.ReverseProxy
-	lagging   atomic.Int64 // reads that a Lag is holding back
+	lagging   atomic.Int64 // messages that a Lag or a random delay is holding back
 	silences  atomic.Int64 // calls of Silence
+
+	delaysAtRandom atomic.Bool
 
 	// serveLock guards serving. It is held during shutdown so that concurrent Down calls also wait.
 	serveLock sync.Mutex
@@ -222,6 +224,7 @@ func (p *Proxy) handle(w http.ResponseWriter, r *http.Request) {
 // disturb applies the matching faults. It returns the request to forward, or nil if it has responded.
 func (p *Proxy) disturb(w http.ResponseWriter, r *http.Request) (*http.Request, error) {
 	request := RequestOf(r)
+	p.delay(request, r.Context().Done())
 	hits := p.hits(request)
 	for _, hit := range hits {
 		if forward, err := hit.apply(w, r, request); !forward {
@@ -248,6 +251,7 @@ func (p *Proxy) modifyResponse(response *http.Response) error {
 	if !ok {
 		return errors.New("the request context has no proxy state")
 	}
+	p.delay(state.request, response.Request.Context().Done())
 	for _, hit := range state.hits {
 		if ctx := response.Request.Context(); hit.fault.ResponseDelay > 0 && !hit.wait(hit.fault.ResponseDelay, ctx.Done()) {
 			return ctx.Err()

@@ -67,7 +67,7 @@ func (p *Proxy) Watching(on Predicate) int {
 	return n
 }
 
-// IsLagging reports whether a Lag is holding back an event.
+// IsLagging reports whether a Lag or a random delay is holding back a message.
 func (p *Proxy) IsLagging() bool { return p.lagging.Load() > 0 }
 
 // open wraps and registers the body of a watch response so that it can be cut.
@@ -145,6 +145,7 @@ func (s *stream) end(how CutMode) {
 // Read implements io.Reader.
 func (s *stream) Read(into []byte) (int, error) {
 	n, err := s.source.Read(into)
+	s.proxy.delay(s.request, s.clientDone)
 	if s.frozen.Load() {
 		select {
 		case <-s.ended:
