@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 
@@ -21,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
@@ -71,9 +70,9 @@ type Cluster struct {
 	SharedKinds sets.Set[string]
 
 	simulation        *simulation            // nil on a real server
+	delays            *faults.Proxy          // nil unless a real server has random delays
 	expectedForbidden sets.Set[string]       // resource names
-	failedTests       []string               // names of the failed tests that called New
-	mu                sync.Mutex             // guards expectedForbidden and failedTests while tests run
+	mu                sync.Mutex             // guards expectedForbidden while tests run
 	binary            func() (string, error) // builds the operator on first use
 }
 
@@ -95,16 +94,6 @@ func (c *Cluster) Await(ctx context.Context, obj client.Object, ok func() bool) 
 	return nil
 }
 
-// recordResult remembers the test's name if it has failed.
-func (c *Cluster) recordResult(t *testing.T) {
-	t.Helper()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if t.Failed() && !slices.Contains(c.failedTests, t.Name()) {
-		c.failedTests = append(c.failedTests, t.Name())
-	}
-}
-
 // RestartGarbageCollector makes the garbage collector discover new kinds. The simulated one needs no restart.
 func (c *Cluster) RestartGarbageCollector(ctx context.Context) error {
 	if c.IsSimulated() {
@@ -115,14 +104,16 @@ func (c *Cluster) RestartGarbageCollector(ctx context.Context) error {
 
 // Main starts a cluster, runs the tests of a package and returns the exit code.
 func Main(m *testing.M, o Options) int {
-	if err := run(m, o); err != nil {
+	var code int
+	if err := run(o, func() { code = m.Run() }); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
-	return 0
+	reportFailures()
+	return code
 }
 
-func run(m *testing.M, o Options) (err error) {
+func run(o Options, runTests func()) (err error) {
 	ctrl.SetLogger(logr.Discard())
 	ctx := context.Background()
 	dir, err := os.MkdirTemp("", "crosswatch-test-")
@@ -150,16 +141,19 @@ func run(m *testing.M, o Options) (err error) {
 		if shared.Installation, err = installation.Install(ctx, plane, o.Kustomizations...); err != nil {
 			return err
 		}
+		if hasRandomDelays() {
+			if err := shared.startDelays(ctx); err != nil {
+				return err
+			}
+			defer func() { err = errors.Join(err, shared.delays.Stop()) }()
+		}
 	}
 	if o.Setup != nil {
 		if err := o.Setup(ctx, shared); err != nil {
 			return err
 		}
 	}
-	if m.Run() != 0 {
-		// The operator's log can separate a failure from the end of the output by thousands of lines.
-		err = fmt.Errorf("tests failed: %s", strings.Join(shared.failedTests, ", "))
-	}
+	runTests()
 	if o.Teardown != nil {
 		err = errors.Join(err, o.Teardown())
 	}
@@ -172,6 +166,7 @@ func run(m *testing.M, o Options) (err error) {
 // StartControlPlane starts an empty control plane that runs until the test ends.
 func StartControlPlane(t *testing.T, cfg controlplane.Config) *controlplane.ControlPlane {
 	t.Helper()
+	UsesRealServer(t)
 	ctrl.SetLogger(logr.Discard())
 	plane, err := controlplane.Start(t.Context(), cfg)
 	Must(t, err)

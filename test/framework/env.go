@@ -47,12 +47,14 @@ func New(t *testing.T) *Env {
 		T: t, Cluster: cluster, Client: cluster.Admin,
 		functions: map[string]string{}, compositions: map[schema.GroupKind]string{}, failCall: &atomic.Pointer[func() bool]{},
 	}
-	// This cleanup runs last, because only a running operator removes finalizers.
+	if !cluster.IsSimulated() {
+		UsesRealServer(t)
+	}
+	// This cleanup follows all later ones, because only a running operator removes finalizers.
 	t.Cleanup(func() {
 		for _, o := range env.Operators {
 			o.Stop()
 		}
-		cluster.recordResult(t)
 	})
 	if cluster.AuditLog.Path != "" || cluster.IsSimulated() {
 		var err error

@@ -36,6 +36,7 @@ type operator struct {
 // startOperator runs an operator until it is stopped or the test ends.
 func startOperator(t *testing.T, settings ...framework.OperatorOption) *operator {
 	t.Helper()
+	framework.UsesRealServer(t)
 	cfg, err := cluster.OperatorConfig(t.Context())
 	framework.Must(t, err)
 	addr := framework.FreeAddress(t)

@@ -30,37 +30,50 @@ const (
 	Safety Label = "safety"
 )
 
-// selected has the name of each top-level test that has a label of ONLY_LABELS.
-var selected sync.Map
+type mark struct {
+	topLevel string
+	label    Label
+}
+
+// marks has each mark that a test has made so far.
+var marks sync.Map
 
 // Mark gives a label to a test or subtest, and skips it if SKIP_LABELS has the label. It must precede the
 // test's scenarios.
 func Mark(t *testing.T, l Label) {
 	t.Helper()
-	if lists("SKIP_LABELS", l) {
+	if slices.Contains(listed("SKIP_LABELS"), l) {
 		t.Skipf("SKIP_LABELS has the label %s", l)
 	}
-	if l == Safety && os.Getenv("CROSSWATCH_TEST_RERUN") != "" {
-		t.Fatal("a test of lost data or tenant isolation is not run again: see its first failure")
-	}
-	if lists("ONLY_LABELS", l) {
-		selected.Store(topLevel(t), true)
-	}
+	marks.Store(mark{TopLevel(t), l}, true)
+}
+
+// Has reports whether the top-level test, or one of its subtests, has marked itself with the label.
+func Has(test string, l Label) bool {
+	_, ok := marks.Load(mark{test, l})
+	return ok
 }
 
 // SkipUnlessSelected skips a test that has no label of ONLY_LABELS, if that is set. Each scenario calls it.
 func SkipUnlessSelected(t *testing.T) {
 	t.Helper()
-	if _, ok := selected.Load(topLevel(t)); !ok && os.Getenv("ONLY_LABELS") != "" {
+	only := listed("ONLY_LABELS")
+	if len(only) > 0 && !slices.ContainsFunc(only, func(l Label) bool { return Has(TopLevel(t), l) }) {
 		t.Skip("the test has no label of ONLY_LABELS")
 	}
 }
 
-func lists(variable string, l Label) bool {
-	return slices.Contains(strings.Split(os.Getenv(variable), ","), string(l))
+func listed(variable string) (labels []Label) {
+	for name := range strings.SplitSeq(os.Getenv(variable), ",") {
+		if name != "" {
+			labels = append(labels, Label(name))
+		}
+	}
+	return labels
 }
 
-func topLevel(t *testing.T) string {
+// TopLevel returns the name of the test, or of the top-level test that runs it.
+func TopLevel(t *testing.T) string {
 	t.Helper()
 	name, _, _ := strings.Cut(t.Name(), "/")
 	return name
