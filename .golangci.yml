@@ -301,8 +301,7 @@ linters:
           files: ["**/api/**", "!$test"]
           allow: [$gostd, google.golang.org/, k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/,
             github.com/crosswatch-io/crosswatch/api/]
-        # The framework runs the operator through its entry point, and imports no test suite. Simulated admission
-        # shares its patches and its reading of Usages with the webhooks.
+        # The framework runs the operator through its entry point, and imports no test suite.
         test-framework:
           list-mode: lax
           files: ["**/test/framework/**", "!$test"]
@@ -310,7 +309,6 @@ linters:
             github.com/crosswatch-io/crosswatch/internal/engine, github.com/crosswatch-io/crosswatch/internal/xr$,
             github.com/crosswatch-io/crosswatch/internal/xr/revision$, github.com/crosswatch-io/crosswatch/examples/scheduler/function/server$,
             github.com/crosswatch-io/crosswatch/examples/packages/bucket$, github.com/crosswatch-io/crosswatch/internal/dependency$,
-            github.com/crosswatch-io/crosswatch/internal/composer/identity$, github.com/crosswatch-io/crosswatch/internal/kube/usage$,
             github.com/crosswatch-io/crosswatch/internal/kube/apierror$, github.com/crosswatch-io/crosswatch/test/framework]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/, desc: use the operator through package app}]
 

@@ -24,6 +24,7 @@ type server struct {
 	webhook.Server
 
 	address      string
+	listen       listen.Func
 	tls          *tls.Config
 	certificates *Certificates
 	tokens       *tokens
@@ -32,14 +33,17 @@ type server struct {
 }
 
 // newServer returns a server for a host:port address.
-func newServer(address string, c *Certificates, auth ClientAuth, t *tokens, log logr.Logger) (*server, error) {
+func newServer(address string, open listen.Func, c *Certificates, auth ClientAuth, t *tokens, log logr.Logger) (*server, error) {
 	authenticate, err := auth.tlsOption()
 	if err != nil {
 		return nil, err
 	}
 	config := &tls.Config{GetCertificate: c.Get}
 	authenticate(config)
-	return &server{Server: webhook.NewServer(webhook.Options{}), address: address, tls: config, certificates: c, tokens: t, limiter: newLimiter(), log: log}, nil
+	return &server{
+		Server: webhook.NewServer(webhook.Options{}), address: address, listen: open, tls: config,
+		certificates: c, tokens: t, limiter: newLimiter(), log: log,
+	}, nil
 }
 
 // Register serves a webhook behind the limiter.
@@ -59,7 +63,7 @@ func (s *server) Start(ctx context.Context) error {
 	defer cancel()
 	renewing.Go(func() { s.certificates.Run(ctx) })
 	ctx = logr.NewContext(ctx, s.log)
-	port, err := listen.Open(ctx, listen.Config{Name: "webhooks", Address: s.address, Handler: s.handler(), TLS: s.tls, Limits: listen.Default()})
+	port, err := listen.Open(ctx, listen.Config{Name: "webhooks", Address: s.address, Handler: s.handler(), TLS: s.tls, Limits: listen.Default(), Listen: s.listen})
 	if err != nil {
 		return fmt.Errorf("cannot serve webhooks: %w", err)
 	}

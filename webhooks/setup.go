@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
+	"github.com/crosswatch-io/crosswatch/internal/listen"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
@@ -52,14 +53,16 @@ type FunctionChecker interface {
 	CheckConfig(ctx context.Context, config *v1beta1.DeploymentRuntimeConfig) (violations, warnings []string, err error)
 }
 
-// Config configures the webhooks. All fields except URL, ClientAuth, Secret, Functions, Providers
-// and Usages are required.
+// Config configures the webhooks. All fields except Listen, URL, ClientAuth, Secret, Functions,
+// Providers and Usages are required.
 type Config struct {
 	// Shard is the replica's shard. Any but the default serves only the deletion and impact webhooks.
 	Shard    shard.Name
 	Topology shard.TopologyFunc
 	// Address is the host:port to listen on.
 	Address string
+	// Listen, if set, replaces TCP.
+	Listen listen.Func
 	// URL is the base URL that the API server calls. Its host must be a DNS name. If it is empty,
 	// the Services in Namespace are used.
 	URL string
@@ -124,7 +127,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		Name: "webhook", Metrics: c.Metrics,
 	})
 	tokens := newTokens(c.Shard, c.Caches, c.Clock)
-	s, err := newServer(c.Address, certs, c.ClientAuth, tokens, mgr.GetLogger().WithName("webhooks"))
+	s, err := newServer(c.Address, c.Listen, certs, c.ClientAuth, tokens, mgr.GetLogger().WithName("webhooks"))
 	if err != nil {
 		return fmt.Errorf("cannot serve webhooks at %q: %w", c.Address, err)
 	}

@@ -62,7 +62,7 @@ const (
 	shutdownTimeout = time.Second
 )
 
-// Config configures a Server. All fields except TLS are required.
+// Config configures a Server. All fields except TLS and Listen are required.
 type Config struct {
 	// Name identifies the server in logs.
 	Name string
@@ -72,7 +72,12 @@ type Config struct {
 	// TLS is nil for plain HTTP.
 	TLS    *tls.Config
 	Limits Limits
+	// Listen, if set, replaces TCP.
+	Listen Func
 }
+
+// A Func opens a listener, as net.ListenConfig does.
+type Func func(ctx context.Context, network, address string) (net.Listener, error)
 
 // A Server serves only HTTP/1.1, because one HTTP/2 connection can hold many unfinished requests. A manager starts
 // the embedded server before its caches. A shutdown cancels the requests in progress.
@@ -83,7 +88,10 @@ type Server struct {
 // Open listens on the address. ctx supplies only the logger and the values of requests. The caller must call Close.
 func Open(ctx context.Context, c Config) (Server, error) {
 	ctx = context.WithoutCancel(ctx)
-	socket, err := (&net.ListenConfig{}).Listen(ctx, "tcp", c.Address)
+	if c.Listen == nil {
+		c.Listen = (&net.ListenConfig{}).Listen
+	}
+	socket, err := c.Listen(ctx, "tcp", c.Address)
 	if err != nil {
 		return Server{}, err
 	}

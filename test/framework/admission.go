@@ -4,50 +4,99 @@
 package framework
 
 import (
+	"context"
+	"errors"
+	"net"
 	"net/http"
+	"sync/atomic"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
+	"google.golang.org/grpc/test/bufconn"
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apiserver/pkg/admission"
+	"k8s.io/apiserver/pkg/admission/initializer"
+	policies "k8s.io/apiserver/pkg/admission/plugin/policy/validating"
+	webhooks "k8s.io/apiserver/pkg/admission/plugin/webhook/validating"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
+	"k8s.io/apiserver/pkg/util/compatibility"
+	"k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/apiserver/pkg/util/webhook"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 
-	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
-	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
-// admitSimulated stands in for the webhooks that keep Secrets and enforce Usages. Unlike those, it also
-// answers while the operator is down.
-func admitSimulated(d simapi.Deletion) (patch map[string]any, err error) {
-	if keep := identity.KeepPatch(d.Object); keep != nil && (d.Collected || d.ByKubernetes && d.Object.GetKind() != "Secret") {
-		return keep, webhookDenial("the object is kept")
+// startAdmission runs the API server's own plugins for admission policies and validating webhooks until ctx
+// ends. They read their configuration through cfg, and reach all webhooks at the port.
+func startAdmission(ctx context.Context, cfg *rest.Config, port *webhookPort) (simapi.Admission, error) {
+	client, clientErr := kubernetes.NewForConfig(cfg)
+	dynamicClient, dynamicErr := dynamic.NewForConfig(cfg)
+	policyPlugin, policyErr := policies.NewPlugin(nil)
+	webhookPlugin, webhookErr := webhooks.NewValidatingAdmissionWebhook(nil)
+	if err := errors.Join(clientErr, dynamicErr, policyErr, webhookErr); err != nil {
+		return nil, err
 	}
-	if !kubeusage.IsLabeled(d.Object) || !isUsed(d) {
-		return nil, nil
-	}
-	if d.User != OperatorUser {
-		policy := ptr.Deref(d.Options.PropagationPolicy, metav1.DeletePropagationBackground)
-		patch = map[string]any{"metadata": map[string]any{"annotations": map[string]any{v1beta1.AnnotationDeletionAttempt: policy}}}
-	}
-	return patch, webhookDenial("the object is in use")
-}
-
-func isUsed(d simapi.Deletion) bool {
-	used := kubeusage.Key{GroupKind: d.Object.GroupVersionKind().GroupKind(), Namespace: d.Object.GetNamespace(), Name: d.Object.GetName()}
-	for _, kind := range v1beta1.UsageKinds() {
-		for _, obj := range d.List(kubeusage.Resource(kind).GroupResource()) {
-			u, err := kubeusage.Decode(obj)
-			if err == nil && u.Used().Key() == used && !u.IsReleased() && !u.UsesItself() {
-				return true
-			}
+	webhookPlugin.SetAuthenticationInfoResolverWrapper(func(webhook.AuthenticationInfoResolver) webhook.AuthenticationInfoResolver { return port })
+	// The parameter of the operator's policies is a binding.
+	parameters := meta.NewDefaultRESTMapper(nil)
+	parameters.Add(admissionv1.SchemeGroupVersion.WithKind("ValidatingAdmissionPolicyBinding"), meta.RESTScopeRoot)
+	factory := informers.NewSharedInformerFactory(client, 0)
+	common := initializer.New(client, dynamicClient, factory, authorizerfactory.NewAlwaysAllowAuthorizer(),
+		feature.DefaultFeatureGate, compatibility.DefaultBuildEffectiveVersion(), ctx.Done(), parameters)
+	for _, plugin := range []admission.Interface{policyPlugin, webhookPlugin} {
+		common.Initialize(plugin)
+		if err := admission.ValidateInitialization(plugin); err != nil {
+			return nil, err
 		}
 	}
-	return false
+	factory.Start(ctx.Done())
+	chain := admission.NewChainHandler(policyPlugin, webhookPlugin)
+	// The operator's rules match all versions of a kind, so admission converts no object.
+	noConversion := admission.NewObjectInterfacesFromScheme(runtime.NewScheme())
+	return func(ctx context.Context, d simapi.Deletion) error {
+		return chain.Validate(ctx, attributesOf(d), noConversion)
+	}, nil
 }
 
-func webhookDenial(message string) error {
-	return &apierrors.StatusError{ErrStatus: metav1.Status{
-		Status: metav1.StatusFailure, Code: http.StatusConflict, Reason: metav1.StatusReasonConflict,
-		Message: `admission webhook "simulated.crosswatch.io" denied the request: ` + message,
-	}}
+func attributesOf(d simapi.Deletion) admission.Attributes {
+	namespace := d.Object.GetNamespace()
+	if d.Resource.GroupResource() == (schema.GroupResource{Resource: "namespaces"}) {
+		namespace = d.Name
+	}
+	return admission.NewAttributesRecord(nil, d.Object, d.Object.GroupVersionKind(), namespace, d.Name, d.Resource, "",
+		admission.Delete, d.Options, d.DryRun, &user.DefaultInfo{Name: d.User})
+}
+
+// A webhookPort connects admission to the webhook server of the running operator, in memory.
+type webhookPort struct {
+	listener atomic.Pointer[bufconn.Listener] // that of the latest operator, which closes it when it ends
+}
+
+func (p *webhookPort) listen(context.Context, string, string) (net.Listener, error) {
+	listener := bufconn.Listen(64 << 10)
+	p.listener.Store(listener)
+	return listener, nil
+}
+
+func (p *webhookPort) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+	if listener := p.listener.Load(); listener != nil {
+		return listener.DialContext(ctx)
+	}
+	return nil, errors.New("no operator has started")
+}
+
+// ClientConfigFor implements webhook.AuthenticationInfoResolver.
+func (p *webhookPort) ClientConfigFor(string) (*rest.Config, error) {
+	return &rest.Config{Dial: p.dial, Proxy: http.ProxyURL(nil)}, nil
+}
+
+// ClientConfigForService implements webhook.AuthenticationInfoResolver.
+func (p *webhookPort) ClientConfigForService(string, string, int) (*rest.Config, error) {
+	return p.ClientConfigFor("")
 }

@@ -9,6 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -17,6 +19,16 @@ import (
 // NamespaceObject returns the test's namespace with only its name.
 func (env *Env) NamespaceObject() *corev1.Namespace {
 	return &corev1.Namespace{Name: env.Namespace}
+}
+
+// AsGarbageCollector returns a client whose requests admission takes for those of the garbage collector.
+func (env *Env) AsGarbageCollector() client.Client {
+	env.T.Helper()
+	cfg := env.Cluster.AdminConfig()
+	cfg.Impersonate = rest.ImpersonationConfig{UserName: user.KubeControllerManager, Groups: []string{user.SystemPrivilegedGroup}}
+	c, err := client.New(cfg, client.Options{Scheme: env.Cluster.Scheme})
+	env.Must(err)
+	return c
 }
 
 // NeedsConfirmation reports whether err is the denial of a deletion that lacks a confirmation.
@@ -35,7 +47,6 @@ func IsUnchecked(err error) bool {
 // WaitDeletionDenied waits until a dry run of the deletion needs a confirmation, and returns the message.
 func (env *Env) WaitDeletionDenied(obj client.Object, options ...client.DeleteOption) (message string) {
 	env.T.Helper()
-	requireRealServer(env.T, "admission")
 	env.Eventually("the deletion of "+obj.GetName()+" to be denied", func() (bool, string) {
 		err := env.Client.Delete(env.T.Context(), obj, append(options, client.DryRunAll)...)
 		message = fmt.Sprint(err)
@@ -47,7 +58,6 @@ func (env *Env) WaitDeletionDenied(obj client.Object, options ...client.DeleteOp
 // WaitDeletionAllowed waits until a dry run of the deletion succeeds.
 func (env *Env) WaitDeletionAllowed(obj client.Object, options ...client.DeleteOption) {
 	env.T.Helper()
-	requireRealServer(env.T, "admission")
 	env.Eventually("the deletion of "+obj.GetName()+" to be allowed", Succeeds(func() error {
 		return env.Client.Delete(env.T.Context(), obj, append(options, client.DryRunAll)...)
 	}))

@@ -23,11 +23,7 @@ func (env *Env) AsShipped() *Env {
 	if env.Cluster.IsSimulated() {
 		env.Cluster.Operator.Configure(func(o *app.Options) {
 			*o = app.NewOptions()
-			// A simulation has no network and no packages.
-			o.HealthProbeBindAddress = "0"
-			o.DisablePackageManager = true
-			o.DialFunction = env.Cluster.simulation.dial
-			o.UsagesEnforcedElsewhere = true
+			env.Cluster.simulation.adapt(o)
 		})
 	}
 	return env

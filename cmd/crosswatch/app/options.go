@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/leader"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
+	"github.com/crosswatch-io/crosswatch/internal/listen"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -156,8 +157,8 @@ type Options struct {
 	Breaker breaker.Settings
 	// DialFunction, if set, replaces DNS and TCP for calls to functions. It receives a host:port.
 	DialFunction func(ctx context.Context, address string) (net.Conn, error)
-	// UsagesEnforcedElsewhere has no flag either. A simulated API server enforces Usages without the webhook.
-	UsagesEnforcedElsewhere bool
+	// ListenWebhooks, if set, replaces TCP for the webhook server.
+	ListenWebhooks listen.Func
 	// OnEngine, if set, receives each engine before it starts. Tests use it to wait until it is idle.
 	OnEngine func(*engine.Engine)
 	// DisablePackageManager lets a test supply FunctionRevisions and the client certificate itself.

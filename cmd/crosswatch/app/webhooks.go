@@ -40,6 +40,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 	}
 	return webhooks.Setup(mgr, webhooks.Config{
 		Address:   o.WebhookBindAddress,
+		Listen:    o.ListenWebhooks,
 		URL:       o.WebhookURL,
 		Namespace: o.Namespace,
 		Secret:    o.WebhookCertificateSecret,

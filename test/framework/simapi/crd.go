@@ -101,7 +101,7 @@ func (s *Server) followCRD(c change) {
 	d, err := definitionOf(c.after.content)
 	utilruntime.Must(err) // validateCRD has accepted it.
 	s.define(d)
-	s.control(s.resources[crds], c.after, verbPatch, "status", map[string]any{"status": establishedStatus(asCRD(c.after.content), metav1.Now())})
+	s.serve(controlRequest(s.resources[crds], c.after, verbPatch, "status", map[string]any{"status": establishedStatus(asCRD(c.after.content), metav1.Now())}))
 }
 
 func asCRD(content map[string]any) *extv1.CustomResourceDefinition {

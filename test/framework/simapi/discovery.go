@@ -49,7 +49,7 @@ func (s *Server) discover(path string) (response, error) {
 }
 
 func (s *Server) resourceLists() map[schema.GroupVersion]*metav1.APIResourceList {
-	verbs := metav1.Verbs{verbCreate, verbDelete, "deletecollection", "get", "list", verbPatch, verbUpdate, verbWatch}
+	verbs := metav1.Verbs{verbCreate, verbDelete, verbDeleteCollection, "get", "list", verbPatch, verbUpdate, verbWatch}
 	lists := map[schema.GroupVersion]*metav1.APIResourceList{}
 	for _, r := range s.resources {
 		for _, v := range r.served {

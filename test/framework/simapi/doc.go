@@ -8,6 +8,6 @@
 // API server's own libraries manage fields, and prune, default and validate custom resources. Each request
 // and watch event takes a random time, so that the seed selects an interleaving.
 //
-// It has no authorization, no admission and no conversion webhooks. It validates only the metadata of
-// built-in kinds, and sets few of their defaults.
+// It has no authorization and no conversion webhooks, and only deletions pass admission. It validates
+// only the metadata of built-in kinds, and sets few of their defaults.
 package simapi

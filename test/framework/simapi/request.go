@@ -5,6 +5,7 @@ package simapi
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	authenticationv1 "k8s.io/api/authentication/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -27,6 +29,8 @@ const (
 	verbPatch  = "patch"
 	verbDelete = "delete"
 	verbWatch  = "watch"
+
+	verbDeleteCollection = "deletecollection"
 )
 
 var requestInfo = &endpoints.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
@@ -40,6 +44,10 @@ type request struct {
 	body                         []byte
 	metadataOnly                 bool
 	dryRun                       bool
+	skipsAdmission               bool
+
+	// verdicts is set by handle.
+	verdicts map[types.NamespacedName]verdict
 
 	// serve sets these.
 	resource *resource
@@ -77,8 +85,7 @@ func (t transport) RoundTrip(in *http.Request) (*http.Response, error) {
 	if err := sleep(ctx, there); err != nil {
 		return nil, err
 	}
-	var out response
-	s.locked(func() { out = s.serve(r) })
+	out := s.handle(ctx, r)
 	body := io.NopCloser(bytes.NewReader(out.body))
 	if out.watcher != nil {
 		body = out.watcher.open(ctx)
@@ -94,7 +101,8 @@ func httpResponse(in *http.Request, code int, body io.ReadCloser) *http.Response
 
 func (t transport) parse(in *http.Request) (*request, error) {
 	r := &request{
-		user: t.user, userAgent: in.UserAgent(), contentType: in.Header.Get("Content-Type"), query: in.URL.Query(),
+		user: cmp.Or(in.Header.Get(authenticationv1.ImpersonateUserHeader), t.user), userAgent: in.UserAgent(),
+		contentType: in.Header.Get("Content-Type"), query: in.URL.Query(),
 		metadataOnly: strings.Contains(in.Header.Get("Accept"), "as=PartialObjectMetadata"),
 	}
 	r.dryRun = r.query.Has("dryRun")
@@ -156,7 +164,7 @@ func (s *Server) route(r *request) (response, error) {
 	}
 	handle, ok := map[string]func(*request) (response, error){
 		"get": s.get, "list": s.list, verbWatch: s.watch,
-		verbCreate: s.create, verbUpdate: s.update, verbPatch: s.patch, verbDelete: s.delete, "deletecollection": s.deleteCollection,
+		verbCreate: s.create, verbUpdate: s.update, verbPatch: s.patch, verbDelete: s.delete, verbDeleteCollection: s.deleteCollection,
 	}[r.Verb]
 	if !ok {
 		return response{}, apierrors.NewMethodNotSupported(r.resource.GroupResource, r.Verb)

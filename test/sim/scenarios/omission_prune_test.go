@@ -69,7 +69,7 @@ func TestTeardownOfAHeldXROrphansItsSharedResource(t *testing.T) {
 		env.Desire(x, map[string]any{"db": env.Database("db")})
 		env.WaitPaused(env.Managed("twin"))
 
-		env.Must(env.Client.Delete(t.Context(), old))
+		env.Must(env.DeleteConfirmed(old))
 		env.WaitHeld(x)
 		env.Reconcile(old)
 		env.Omit("twin")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"testing"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -18,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 var propagations = []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground}
@@ -75,6 +77,32 @@ func TestOrphanedDatabaseKeepsItsPasswordsWhenItsXRIsDeleted(t *testing.T) {
 			})
 		}
 	}
+}
+
+// The garbage collector reaches the Secret, and admission detaches it. The API server then repeats admission
+// for the changed Secret, and before Kubernetes 1.34 the request has no precondition that would stop it.
+func TestComposedPasswordSurvivesARepeatedAdmission(t *testing.T) {
+	label.Mark(t, label.Real)
+	framework.Scenario(t, func(t *testing.T) {
+		env := holdtest.NewAccess(t, framework.AppKind)
+		x := env.Start(map[string]any{"db": holdtest.Orphaning(env.Reading("token")), "token": env.ComposedSecret("token")}, "db")
+		token := env.Secrets("token")[0]
+
+		env.Must(env.DeleteConfirmed(x))
+		env.WaitManaged(0)
+		env.WaitDetached(token)
+
+		t.Log("The request of an old garbage collector is denied on any version.")
+		options := &client.DeleteOptions{Preconditions: metav1.NewUIDPreconditions(string(token.GetUID()))}
+		if err := env.AsGarbageCollector().Delete(t.Context(), token.DeepCopy(), options); !apierrors.IsConflict(err) {
+			t.Errorf("deleting the detached Secret: got the error %v, want a denial", err)
+		}
+		env.ExpectPasswords(token)
+		env.ExpectData("db")
+
+		t.Log("A user can delete the Secret.")
+		env.Must(env.Client.Delete(t.Context(), token))
+	})
 }
 
 func TestOrphanedDatabaseKeepsItsPasswordsBelowAClaim(t *testing.T) {
@@ -203,6 +231,7 @@ func TestOmittedLoginThatOrphansKeepsItsPasswords(t *testing.T) {
 }
 
 func TestXRTakesBackTheComposedSecretOfAnOrphanedResource(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.AppKind)
 		x := env.Start(orphaningStack(env), "db")
@@ -225,6 +254,7 @@ func TestXRTakesBackTheComposedSecretOfAnOrphanedResource(t *testing.T) {
 }
 
 func TestObjectOrphansTheSecretOfAnOrphanedDatabase(t *testing.T) {
+	label.Mark(t, label.Long)
 	finish := func(env holdtest.Access) {
 		env.FinalizeObject("token", "Observe")
 		env.FinalizeObject("unnamed", "*")
