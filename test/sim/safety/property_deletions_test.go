@@ -100,19 +100,10 @@ func (m *model) deleteUnconfirmed() {
 	m.expectDenied(target)
 }
 
-// expectDenied also checks that the denial for an XR or claim needs no operator. A simulated cluster has
-// no admission policy, so it checks only the status field on which that denial depends.
+// expectDenied also checks that the denial for an XR or claim needs no operator.
 func (m *model) expectDenied(target client.Object) {
 	m.T.Helper()
 	isXROrClaim := target.GetObjectKind().GroupVersionKind().Group == m.parentKind.Group
-	if m.Cluster.IsSimulated() {
-		if isXROrClaim {
-			m.Eventually(target.GetName()+" to report its protected data", func() (bool, string) {
-				return xr.Of(m.Get(target)).Records().ProtectedData.Count > 0, m.seen.String()
-			})
-		}
-		return
-	}
 	if isXROrClaim {
 		m.Eventually("a denial by the admission policy", func() (bool, string) {
 			message := m.WaitDeletionDenied(target)
@@ -129,9 +120,7 @@ func (m *model) confirmIfProtected(o *unstructured.Unstructured) {
 		m.expectDenied(o)
 		m.ConfirmDeletion(o)
 	}
-	if !m.Cluster.IsSimulated() {
-		m.WaitDeletionAllowed(o)
-	}
+	m.WaitDeletionAllowed(o)
 }
 
 // deleteComposed deletes a Bucket, a Cache, the nested XR or the nested claim, which its XR then recreates.

@@ -286,9 +286,7 @@ func (f *fleet) tearDown() {
 		f.verify()
 	}
 	name := members[1+f.random.IntN(len(members)-1)]
-	if !f.Cluster.IsSimulated() {
-		f.ExpectDeletionDenied(f.Object(f.kind, name))
-	}
+	f.ExpectDeletionDenied(f.Object(f.kind, name))
 	f.Delete(f.Object(f.kind, name))
 	for resource := range f.resources() {
 		if !strings.HasPrefix(resource, name+"-") {

@@ -70,7 +70,7 @@ var operations = []operation{
 	{"label-only revision", 2, nil, (*model).relabel},
 	{"upgrade and rollback", 2, nil, (*model).upgrade},
 	{"missing source Secret", 2, nil, (*model).loseSecret},
-	{"XRD deletion", 1, func(m *model) bool { return !m.Cluster.IsSimulated() }, (*model).deleteDefinition},
+	{"XRD deletion", 1, nil, (*model).deleteDefinition},
 }
 
 // openings are operations that need a Bucket without sharers, and check their own outcome. Consecutive
@@ -137,9 +137,14 @@ var preludes = [defaultSeeds]operation{
 //   - A good release finishes.
 //   - No XR moves while a rollout is halted or aborted, or awaits an approval.
 //
+// It also tears down XRs and claims with each deletion policy and propagation, and checks that:
+//
+//   - The deletion needs a confirmation, and a Pipeline teardown keeps what its pipeline desires.
+//   - A database that orphans keeps its data, and its connection, generated and composed Secrets.
+//   - Any other database is destroyed, and a Secret that no database needs is deleted.
+//
 // On a simulated cluster, each step also has random faults, and the operator must come to rest. Only a
-// real cluster has the denials of unconfirmed deletions, the package and the deletion of the XRD. Fewer seeds run there, and share
-// the restarts of its operator. SEEDS sets their number.
+// real cluster has the package. Fewer seeds run there, and share the restarts of its operator. SEEDS sets their number.
 func TestDataIsLostOnlyWithConsent(t *testing.T) {
 	label.Mark(t, label.Real)
 	t.Parallel()
@@ -180,6 +185,7 @@ func playSeed(t *testing.T, seed uint64, newEnv func(*testing.T) *framework.Env,
 			p.restarts = &restarts{}
 		}
 		p.restarts.join(p.Env)
+		playTeardowns(t, seed, newEnv)
 		p.fleet = newFleet(newEnv(t), seed, p.restarts, revoked)
 		newModel(p).run(seed)
 		revoked.finish(seed)
