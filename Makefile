@@ -14,6 +14,7 @@ export CGO_ENABLED := 0
 CONTROLLER_GEN := go tool -modfile=hack/tools/go.mod controller-gen
 KUSTOMIZE      := go tool -modfile=$(CURDIR)/hack/tools/go.mod kustomize
 CRD_REF_DOCS   := go tool -modfile=hack/tools/go.mod crd-ref-docs
+GOTESTSUM      := go tool -modfile=$(CURDIR)/hack/tools/go.mod gotestsum
 GOLANGCI_LINT  := "$$(go tool -n -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint)"
 KUBECTL        ?= kubectl
 CONTAINER_TOOL ?= docker
@@ -213,8 +214,12 @@ docs: ## Build the documentation site into dist/site with MKDOCS=mkdocs. Fails o
 		"or install those packages from conda-forge, and add mkdocs to PATH or set MKDOCS" >&2; exit 1; }
 	$(MKDOCS) build --strict
 
+# $(call go-fix,FLAGS) runs go fix on each module that has code.
+go-fix = for module in . charts/test hack/controlplane hack/tools/thirdparty; do go -C $$module fix $(1) -tags integration,ci,slow,external ./...; done
+
 .PHONY: format
-format: ## Format the Go code.
+format: ## Format the Go code, and apply the modernizations of go fix.
+	$(call go-fix)
 	$(GOLANGCI_LINT) fmt
 
 .PHONY: lint
@@ -223,7 +228,8 @@ lint: ## Lint the Go code, including nested modules.
 	for module in charts/test hack/tools/thirdparty; do (cd $$module && $(GOLANGCI_LINT) run -c $(CURDIR)/.golangci.yml); done
 
 .PHONY: verify
-verify: generate lint ## Generate and lint, then fail if the working tree is dirty.
+verify: generate lint ## Generate, lint and check that make format has no fix to apply, then fail if the working tree is dirty.
+	$(call go-fix,-diff)
 	@changed=$$(git status --porcelain); \
 	if [[ -n $$changed ]]; then \
 		git --no-pager diff; echo "$$changed"; \
@@ -238,39 +244,82 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 # The linter runs vet. Tests on a control plane often wait, so JOBS packages run at once. They read
 # manifests through kubectl, which Go's test cache does not notice, so they need -count 1.
 # All of test/integration fills two cores, and its requests time out beside the end-to-end tests.
-JOBS   ?= 4
-GO_TEST = KUBEBUILDER_ASSETS=$(ASSETS) go test -vet=off -timeout 40m -p $(JOBS)
-ARGS    = $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
-UNIT   := ./api/... ./cmd/... ./controllers/... ./docs ./examples/... ./hack/... ./internal/... ./webhooks/...
-test-ci test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
+JOBS    ?= 4
+COMMON   = -vet=off -timeout 40m -p $(JOBS)
+GO_TEST  = KUBEBUILDER_ASSETS=$(ASSETS) go test $(COMMON)
+ARGS     = $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
+UNIT    := ./api/... ./cmd/... ./config/... ./controllers/... ./docs ./examples/... ./hack/... ./internal/... ./webhooks/...
+HARNESS := ./test/framework/... ./test/bench/...
+CI_TAGS := -tags integration,ci
+ci-integration ci-e2e test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
-.PHONY: test
-test: controlplane ## Run the unit tests, the simulated scenarios and the main integration tests.
-	SKIP_LABELS=long $(GO_TEST) $(UNIT) $(ARGS)
-	SKIP_LABELS=long $(GO_TEST) -count 1 -tags integration -short ./test/... $(ARGS)
+# $(call gotestsum,OPTIONS,ARGUMENTS) leaves the results for the report of .ci/run: in TARGET.failed.json
+# or TARGET.json, and those of reruns in TARGET.reruns.
+RESULT = $(CURDIR)/dist/test/results/$@
+gotestsum = KUBEBUILDER_ASSETS=$(ASSETS) GOTESTSUM_JSONFILE=$(RESULT).failed.json $(GOTESTSUM) --format-hide-empty-pkg --hide-summary=skipped \
+	$(1) $(COMMON) $(2) $(ARGS) && mv $(RESULT).failed.json $(RESULT).json
+# $(call run-tests,PACKAGES,FLAGS) runs tests. run-real-tests also runs a failed test on a real server again.
+run-tests      = $(call gotestsum,-- $(1),$(2))
+run-real-tests = PACKAGES='$(1)' $(call gotestsum,--rerun-fails=1 --rerun-fails-run-root-test --rerun-fails-abort-on-data-race \
+	--rerun-fails-report=$(RESULT).reruns --raw-command -- hack/rerun.sh,-count 1 $(2))
 
-.PHONY: test-ci
-test-ci: build controlplane test-modules ## Run the tests that .ci/run adds to make test and make test-race.
-	$(GO_TEST) -count 1 -tags integration,ci ./test/integration $(ARGS)
-	$(GO_TEST) -count 1 -tags integration,ci ./test/e2e/... ./test/sim/safety $(ARGS)
-	SEEDS=1 SKIP_LABELS=largest $(GO_TEST) -count 1 ./test/sim/scheduling $(ARGS)
-	ONLY_LABELS=long $(GO_TEST) -count 1 ./test/sim/scenarios $(ARGS)
-	SERVER=real ONLY_LABELS=real $(GO_TEST) -count 1 ./test/sim/safety ./test/sim/scenarios $(ARGS)
+# $(call skip-main,DIRECTORY) skips the tests that make test runs. The other files need their helpers.
+skip-main = -skip '^($(shell grep -rl '^//go:build integration' $(1) | xargs sed -n 's/^func \(Test[[:alnum:]]*\).t .*/\1/p' | paste -s -d '|' -))$$'
+
+# RACE=true adds the race detector to the tests that need no server, and includes the long unit tests.
+RACE_ENV  = $(if $(RACE),CGO_ENABLED=1)
+RACE_FLAG = $(if $(RACE),-race)
+
+.PHONY: test test-unit test-scenarios test-main
+test: test-unit test-scenarios test-main ## Run the unit tests, the quick simulated scenarios and the main integration tests.
+
+test-unit: controlplane
+	$(RACE_ENV) SKIP_LABELS=$(if $(RACE),,long) $(call run-tests,$(UNIT) $(HARNESS),$(RACE_FLAG))
+
+test-scenarios:
+	$(RACE_ENV) SKIP_LABELS=long $(call run-tests,./test/sim/dependencies ./test/sim/differential ./test/sim/scenarios,-count 1 -short $(RACE_FLAG))
+
+test-main: controlplane
+	$(call run-real-tests,./test/integration ./test/e2e/operator,-tags integration)
+
+CI_TARGETS := ci-chart ci-engine ci-integration ci-e2e ci-real-scenarios ci-long-scenarios ci-safety ci-scheduling
+
+.PHONY: test-ci $(CI_TARGETS)
+test-ci: $(CI_TARGETS) ## Run the tests that .ci/run adds to make test. Needs a C compiler.
+
+ci-chart: controlplane
+	cd charts/test && $(call run-tests,./...,-count 1)
+
+ci-engine: controlplane
+	CGO_ENABLED=1 $(call run-tests,./test/integration/engine,-race -count 1 $(CI_TAGS))
+
+ci-integration: build controlplane
+	$(call run-real-tests,./test/integration,$(CI_TAGS) $(call skip-main,test/integration))
+
+ci-e2e: build controlplane
+	$(call run-real-tests,./test/e2e/... ./test/integration/format1 ./hack/image,$(CI_TAGS) $(call skip-main,test/e2e))
+
+ci-real-scenarios: controlplane
+	SERVER=real ONLY_LABELS=real $(call run-real-tests,./test/sim/safety ./test/sim/scenarios)
+
+ci-long-scenarios:
+	ONLY_LABELS=long $(call run-tests,./test/sim/scenarios,-count 1)
+
+ci-safety:
+	$(call run-tests,./test/sim/safety,-count 1)
+
+ci-scheduling:
+	SEEDS=1 SKIP_LABELS=largest $(call run-tests,./test/sim/scheduling,-count 1)
 
 .PHONY: test-all
-test-all: build controlplane test-modules test-integration ## Run all tests that need no outside program.
+test-all: build controlplane ci-chart test-integration ## Run all tests that need no outside program.
 	$(GO_TEST) -tags integration,ci,slow $(UNIT) $(ARGS)
-	$(GO_TEST) -count 1 -timeout 60m -tags integration,ci,slow ./test/e2e/... ./test/sim/... ./test/framework/... ./test/bench/... $(ARGS)
+	$(GO_TEST) -count 1 -timeout 60m -tags integration,ci,slow ./test/e2e/... ./test/sim/... $(HARNESS) $(ARGS)
 	SERVER=real ONLY_LABELS=real,real-in-all $(GO_TEST) -count 1 ./test/sim/... $(ARGS)
 
-.PHONY: test-race race-packages race-simulations
-test-race: race-packages race-simulations ## Run the unit tests, the short simulations and the engine's integration tests with the race detector. Needs a C compiler.
-
-race-packages: controlplane
-	CGO_ENABLED=1 $(GO_TEST) -race -count 1 -tags integration,ci ./test/integration/engine $(filter-out ./docs ./hack/...,$(UNIT)) $(ARGS)
-
-race-simulations:
-	SEEDS=1 CGO_ENABLED=1 $(GO_TEST) -race -count 1 -short ./test/sim/... $(ARGS)
+.PHONY: test-race
+test-race: ci-engine ## Run the unit tests, the short simulations and the engine's integration tests with the race detector. Needs a C compiler.
+	SEEDS=1 CGO_ENABLED=1 $(GO_TEST) -race -count 1 -short $(filter-out ./docs ./hack/...,$(UNIT)) ./test/sim/... $(ARGS)
 
 .PHONY: test-sim
 test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run only the simulated scenarios, with SEED=1. SERVER=real uses a control plane.
@@ -279,12 +328,6 @@ test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run only the simulated 
 .PHONY: test-integration
 test-integration: controlplane ## Run only the integration and conformance tests.
 	$(GO_TEST) -count 1 -tags integration,ci,slow ./test/integration/... $(ARGS)
-
-.PHONY: test-modules
-test-modules: ## Test the Helm chart, the image builder and the Argo CD health script.
-	cd charts/test && $(GO_TEST) -count 1 ./...
-	$(GO_TEST) -tags integration,ci,slow ./hack/image
-	$(GO_TEST) -count 1 ./config/argocd/test
 
 # promtool reads a plain rule file, which is the spec of the PrometheusRule.
 .PHONY: test-alerts

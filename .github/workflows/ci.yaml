@@ -20,7 +20,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        targets: [verify, demo-tutorial demo-platform tour, test, test-race, test-ci]
+        targets:
+        - verify
+        - demo-tutorial demo-platform tour
+        - test RACE=true
+        - ci-e2e ci-chart
+        - ci-integration ci-real-scenarios ci-engine
+        - ci-long-scenarios ci-safety ci-scheduling
     steps:
     - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
       with:
@@ -37,7 +43,11 @@ jobs:
           ~/.cache/golangci-lint
           ~/go/pkg/mod
         key: go-${{ matrix.targets }}-${{ hashFiles('**/go.sum') }}
-    - run: make ${{ matrix.targets }}
+    - run: make --keep-going ${{ matrix.targets }}
+    - name: List the flaky tests, which the next commit must fix
+      if: ${{ !cancelled() }}
+      run: |
+        grep --no-filename --no-messages ': 4 runs, 1 failures$' dist/test/results/*.reruns | sed 's/^/::warning title=Flaky test::/'
     - name: Keep the logs of failed scenarios
       if: ${{ failure() }}
       uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2

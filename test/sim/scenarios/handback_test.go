@@ -30,6 +30,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
@@ -300,6 +301,7 @@ func TestDuplicateOfAReattachedDatabaseIsReportedWhileBothExist(t *testing.T) {
 }
 
 func TestRollbackPrintsOneInstructionAndOneLineForEachObject(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := newHandbackEnv(t, "PrintedStack", v1.ScopeNamespaced)
 		names := []string{"a", "b", "c", "d", "e", "f"}

@@ -44,6 +44,7 @@ import (
 //
 // Each seed uses every forgery. SEEDS sets their number.
 func TestTenantReachesNoOtherNamespace(t *testing.T) {
+	label.Mark(t, label.Long)
 	label.Mark(t, label.Real)
 	t.Parallel()
 	count := uint64(2)

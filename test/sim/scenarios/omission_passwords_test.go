@@ -14,6 +14,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestOrphaningDetachesOnlyTheNamedSecretsThatTheResourceOwns(t *testing.T) {
@@ -54,6 +55,7 @@ func TestOrphaningDetachesOnlyTheNamedSecretsThatTheResourceOwns(t *testing.T) {
 }
 
 func TestSharerThatIsDeletedWithItsXRLeavesItsPassword(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for _, policy := range []v1.DeletionPolicy{v1.DeletionBackground, v1.DeletionForeground} {
 		t.Run(string(policy), func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestRestoredResourcesThatAreUndesiredAreHeld(t *testing.T) {
@@ -50,6 +51,7 @@ func TestRestoredUnprotectedResourceThatIsUndesiredIsDeleted(t *testing.T) {
 }
 
 func TestHeldResourcesSurviveARestore(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, tc := range map[string]struct{ ownersFirst, approveFirst bool }{
 		"resources first":                 {approveFirst: true},
 		"XRs first":                       {ownersFirst: true, approveFirst: true},

@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -33,6 +34,7 @@ var readerLayouts = map[string]func(env holdtest.Access, secret string) map[stri
 }
 
 func TestOmittedSecretIsHeldWhileADatabaseNamesIt(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, layout := range readerLayouts {
 		t.Run(name, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {
@@ -67,6 +69,7 @@ func TestOmittedSecretIsHeldWhileADatabaseNamesIt(t *testing.T) {
 }
 
 func TestRotatedSecretIsDeletedWithoutAHold(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, layout := range readerLayouts {
 		t.Run(name, func(t *testing.T) {
 			framework.Scenario(t, func(t *testing.T) {
@@ -214,6 +217,7 @@ func loginOfKind(env holdtest.Access, kind schema.GroupVersionKind, secret strin
 }
 
 func TestSuccessorWaitsForItsConnectionSecret(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.XTeamKind)
 		resources := map[string]any{
@@ -251,6 +255,7 @@ func TestSuccessorWaitsForItsConnectionSecret(t *testing.T) {
 }
 
 func TestExemptSuccessorDoesNotWaitForASecret(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.XTeamKind)
 		env.Exempt()

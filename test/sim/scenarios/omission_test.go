@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestOmittedDatabaseAndPasswordAreHeldUntilTheRevert(t *testing.T) {
@@ -76,6 +77,7 @@ func TestHoldDoesNotChangeHealthy(t *testing.T) {
 }
 
 func TestRenamedResourceIsHeldAsSharedAndPaused(t *testing.T) {
+	label.Mark(t, label.Long)
 	for held, kind := range map[string]schema.GroupVersionKind{"Protected Orphans": buckettest.BucketKind, "Shared Destroys": buckettest.CacheKind} {
 		t.Run(kind.Kind, func(t *testing.T) {
 			framework.Scenario(t, func(t *testing.T) {
@@ -119,6 +121,7 @@ func TestRenamedResourceIsHeldAsSharedAndPaused(t *testing.T) {
 }
 
 func TestPlainPruneDestroysAnUnprotectedSharedResource(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "0s")
 		x := env.Start(map[string]any{"old": env.Database("db"), "old-policy": env.Cache("read")}, "db", "read")
@@ -136,6 +139,7 @@ func TestPlainPruneDestroysAnUnprotectedSharedResource(t *testing.T) {
 }
 
 func TestDeletingAnXRRemovesItsPausedSharers(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "0s")
 		named := func(name string) map[string]any {
@@ -184,6 +188,7 @@ func TestSharersThatAreBothOmittedCanBeOrphaned(t *testing.T) {
 }
 
 func TestUserIsRemovedAlthoughItsFormerObjectAwaitsAPrune(t *testing.T) {
+	label.Mark(t, label.Long)
 	for _, isNested := range []bool{false, true} {
 		t.Run(fmt.Sprint("nested=", isNested), func(t *testing.T) {
 			framework.Scenario(t, func(t *testing.T) {
@@ -220,6 +225,7 @@ func TestUnservedDesiredKindHoldsEveryDeletion(t *testing.T) {
 }
 
 func TestHoldShowsTheEffectThatTheProviderHas(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.XTeamKind, "0s")
 		resources := map[string]any{}
@@ -240,6 +246,7 @@ func TestHoldShowsTheEffectThatTheProviderHas(t *testing.T) {
 }
 
 func TestPipelineCannotConfirmADeletion(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "0s")
 		x := env.Start(map[string]any{"child": env.Composite("child", map[string]any{"db": env.Database("db")}).Object}, "db")
@@ -273,6 +280,7 @@ func TestPipelineCannotConfirmADeletion(t *testing.T) {
 }
 
 func TestProtectionPolicyAddsAndExemptsAndItsDeletionReleasesNothing(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "0s")
 		rules := func(resourceName string) []watchv1alpha1.ProtectionRule {
@@ -305,6 +313,7 @@ func TestProtectionPolicyAddsAndExemptsAndItsDeletionReleasesNothing(t *testing.
 }
 
 func TestSecretIsHeldWithTheDatabaseOfANestedXR(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "")
 		child := func(resources map[string]any) map[string]any {
@@ -334,6 +343,7 @@ func TestSecretIsHeldWithTheDatabaseOfANestedXR(t *testing.T) {
 }
 
 func TestPausedNestedXRDelaysNoDeletionOfItsParent(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "1s")
 		x := env.Start(map[string]any{"grant": env.Cache("grant"), "child": env.Composite("child", map[string]any{"db": env.Database("db")}).Object}, "db", "grant")
@@ -350,6 +360,7 @@ func TestPausedNestedXRDelaysNoDeletionOfItsParent(t *testing.T) {
 }
 
 func TestSecretCanMoveIntoANestedXR(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.New(t, framework.AppKind, "1s")
 		password := env.Password()

@@ -12,6 +12,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func orphaningReader(env holdtest.Access, secret string) map[string]any {
@@ -39,6 +40,7 @@ var writerLayouts = map[string]func(env holdtest.Access, secret string) map[stri
 }
 
 func TestOrphanedDatabaseKeepsOnlyItsLatestSecretOfAnotherXR(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, layout := range writerLayouts {
 		t.Run(name, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {
@@ -60,6 +62,7 @@ func TestOrphanedDatabaseKeepsOnlyItsLatestSecretOfAnotherXR(t *testing.T) {
 }
 
 func TestOrphanedDatabaseKeepsTheConnectionSecretOfItsRootXR(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := withGeneratingXRs(t)
 		x := &unstructured.Unstructured{Object: generatingXR(env, "password", env.Nest(map[string]any{}, "child", orphaningReader(env, "password")))}

@@ -14,6 +14,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // sharingReader returns a database with the external name, which names the Secret "password".
@@ -51,6 +52,7 @@ func waitKeepers(env holdtest.Access, secret *unstructured.Unstructured, count i
 }
 
 func TestSharedSecretStaysWithEachDatabaseThatWasOrphaned(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, layout := range sharingLayouts {
 		// The label names only one of the databases, so each takes a turn.
@@ -84,6 +86,7 @@ func TestSharedSecretStaysWithEachDatabaseThatWasOrphaned(t *testing.T) {
 }
 
 func TestDesiredSecretStaysWithADatabaseThatAPruneOrphans(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, layout := range sharingLayouts {
 		t.Run(name, func(t *testing.T) {
@@ -132,6 +135,7 @@ func TestSecretIsDeletedWithTheSuccessorOfAnOrphanedDatabase(t *testing.T) {
 }
 
 func TestSecretStaysWithTheOrphanedDatabaseOfAFormerRegion(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.AppKind)
 		inRegion := func(region string) map[string]any {
@@ -158,6 +162,7 @@ func TestSecretStaysWithTheOrphanedDatabaseOfAFormerRegion(t *testing.T) {
 }
 
 func TestSharedSecretIsDeletedWithItsLastDatabase(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, layout := range sharingLayouts {
 		t.Run(name, func(t *testing.T) {
@@ -180,6 +185,7 @@ func TestSharedSecretIsDeletedWithItsLastDatabase(t *testing.T) {
 }
 
 func TestRestoredDatabaseKeepsTheSecretOfItsParentOnlyWhileItOrphans(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, orphans := range map[string]bool{"orphans": true, "destroys": false} {
 		t.Run(name, func(t *testing.T) {

@@ -13,9 +13,11 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestTakeoverOfASecretEndsOnlyTheEntryOfItsOwner(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.AppKind)
 		other := holdtest.Orphaning(sharingReader(env, "other"))
@@ -78,6 +80,7 @@ func startWithoutClaim(env holdtest.Access, name string, resources map[string]an
 }
 
 func TestKeptSecretsBelongToTheClaimThatBindsTheirXR(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.XTeamKind)
 		resources := map[string]any{"db": holdtest.Orphaning(env.Instance("connection"))}
@@ -102,6 +105,7 @@ func TestKeptSecretsBelongToTheClaimThatBindsTheirXR(t *testing.T) {
 }
 
 func TestTeamLosesTheSecretThatAnXRWithoutAClaimTookOver(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.XTeamKind)
 		resources := map[string]any{"db": holdtest.Orphaning(env.Instance("connection"))}

@@ -12,9 +12,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestOnlyTheSameTeamTakesOverTheSecretsOfAPrunedDatabase(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.XTeamKind)
 		resources := map[string]any{"db": holdtest.Orphaning(env.Instance("connection"))}
@@ -39,6 +41,7 @@ func TestOnlyTheSameTeamTakesOverTheSecretsOfAPrunedDatabase(t *testing.T) {
 }
 
 func TestWaitingTeamDoesNotTakeOverTheSecretsOfADeletedClaim(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.XTeamKind)
 		resources := map[string]any{"db": holdtest.Orphaning(env.Instance("connection"))}
@@ -64,6 +67,7 @@ func TestWaitingTeamDoesNotTakeOverTheSecretsOfADeletedClaim(t *testing.T) {
 }
 
 func TestTeamReadsTheKeptSecretOfALivingClaim(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.XTeamKind)
 		env.Start(map[string]any{"db": holdtest.Orphaning(env.Instance("connection"))}, "db")
@@ -78,6 +82,7 @@ func TestTeamReadsTheKeptSecretOfALivingClaim(t *testing.T) {
 }
 
 func TestTeamDoesNotPointItsDatabaseAtTheKeptSecretOfAnother(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.XTeamKind)
 		claim := env.Start(map[string]any{"db": holdtest.Orphaning(env.Instance("connection"))}, "db")
@@ -101,6 +106,7 @@ func TestTeamDoesNotPointItsDatabaseAtTheKeptSecretOfAnother(t *testing.T) {
 }
 
 func TestClaimDoesNotTakeOverTheKeptSecretOfAnXRWithoutAClaim(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, remove := range map[string]func(holdtest.Access, *unstructured.Unstructured){
 		"deleted": func(env holdtest.Access, x *unstructured.Unstructured) { env.Must(env.DeleteConfirmed(x)) },
 		"pruned": func(env holdtest.Access, x *unstructured.Unstructured) {

@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
@@ -128,6 +129,7 @@ func TestXRThatListsTooMuchIsRefusedUntilItFits(t *testing.T) {
 }
 
 func TestObjectsThatNameAnXRAsTheirOwnerCountTowardItsLimit(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := withPolicy(t, framework.AppKind, v1.DeletionForeground)
 		setObjectLimit(env.Env, smallLimit)
@@ -147,6 +149,7 @@ func TestObjectsThatNameAnXRAsTheirOwnerCountTowardItsLimit(t *testing.T) {
 }
 
 func TestXROverTheReadLimitKeepsThePasswordsOfAnOrphanedDatabase(t *testing.T) {
+	label.Mark(t, label.Long)
 	for _, policy := range []v1.DeletionPolicy{"", v1.DeletionForeground, v1.DeletionPipeline} {
 		t.Run(fmt.Sprint("policy=", policy), func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {
@@ -274,6 +277,7 @@ func TestReadsDuringATurnCountTowardTheReadLimit(t *testing.T) {
 }
 
 func TestPreviewHasTheReadLimitOfAReconcile(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := rollouttest.New(framework.New(t))
 		setObjectLimit(env.Env, smallLimit)
@@ -300,6 +304,7 @@ func TestPreviewHasTheReadLimitOfAReconcile(t *testing.T) {
 }
 
 func TestLargeReconcilesRunOneAfterAnotherWhileOtherXRsGoOn(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := framework.New(t)
 		var running atomic.Int64

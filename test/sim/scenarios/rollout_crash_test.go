@@ -12,6 +12,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
@@ -61,6 +62,7 @@ func expectPolicyUnchanged(env *rollouttest.Env, before *v1alpha1.RolloutPolicy)
 }
 
 func TestRolloutOfABadRevisionChangesOneXRDespiteCrashes(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := newGovernedFleet(t, 20, "maxInFlight: 10, steps: [{count: 1}]")
 		expectPolicyUnchanged(env, publishWithCrashes(env, "size: rejected", v1alpha1.RolloutHalted, func() {}))
@@ -84,6 +86,7 @@ func TestRolloutOfABadRevisionChangesOneXRDespiteCrashes(t *testing.T) {
 }
 
 func TestRolloutCompletesDespiteCrashes(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := newGovernedFleet(t, 2, "maxInFlight: 2, steps: [{count: 1, soak: 1s}]")
 		complete := publishWithCrashes(env, "size: m", v1alpha1.RolloutComplete, func() {

@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/releasetest"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
@@ -26,6 +27,7 @@ import (
 )
 
 func TestRolloutAtAManualStepNeitherHoldsNorHaltsForRemovedAccess(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.CacheKind)
 		config := env.CreateEnvironment("db-0: set, db-1: set")
@@ -75,6 +77,7 @@ func TestRolloutDoesNotHaltForAStaleRequiredObject(t *testing.T) {
 }
 
 func TestRolloutOfABrokenRevisionDelaysNoDeletion(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.CacheKind)
 		grant := releasetest.LineIf(`not (xr "spec.revoked")`, `grant: {{mr "grant" ""}}`)
@@ -102,6 +105,7 @@ func TestRolloutOfABrokenRevisionDelaysNoDeletion(t *testing.T) {
 
 // One reconcile can see both a user's edit and the new revision. A trial counts the deletions of both.
 func TestRolloutHaltsForAnEditThatCoincidesWithAMove(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	replica := releasetest.LineIf(`not (xr "spec.small")`, `replica: {{mr "replica" ""}}`)
 	// The omission of the data is one that no preview before the move shows.
@@ -151,6 +155,7 @@ func TestRolloutHaltsForAnEditThatCoincidesWithAMove(t *testing.T) {
 }
 
 func TestRolloutHaltsForTheOmissionsOfABusyConsumer(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.BucketKind)
 		network := env.DefineTemplate("network", outputLine)
@@ -175,6 +180,7 @@ func TestRolloutHaltsForTheOmissionsOfABusyConsumer(t *testing.T) {
 
 // The canary loses its output only after the gate has passed it.
 func TestRolloutLosesNoProtectedDataToAnOmissionAfterTheTrial(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for _, suffix := range []string{"", "-nested"} {
 		t.Run("db-0"+suffix, func(t *testing.T) {
@@ -211,6 +217,7 @@ func TestRolloutLosesNoProtectedDataToAnOmissionAfterTheTrial(t *testing.T) {
 }
 
 func TestRolloutLetsTheClaimOfAMovedXRScaleDown(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, edited := range map[string]schema.GroupVersionKind{"claim": framework.TeamKind, "composed claim": framework.AppKind} {
 		t.Run(name, func(t *testing.T) {
@@ -249,6 +256,7 @@ func TestRolloutLetsTheClaimOfAMovedXRScaleDown(t *testing.T) {
 
 // The API server would reject the nested XR's former spec.
 func TestRolloutLetsAnIrreversibleEditScaleDown(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.CacheKind)
 		env.Create(framework.XRD("Ratchet", v1.ScopeNamespaced, `{"type":"object","properties":{"spec":{"type":"object","properties":{
@@ -273,6 +281,7 @@ func TestRolloutLetsAnIrreversibleEditScaleDown(t *testing.T) {
 }
 
 func TestRolloutKeepsProtectedAndSharedDataThatASkippedRevisionOrphans(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	soakOrphaning := func(env *releasetest.Env, onDeletion string) {
 		env.DefineTemplate("main", releasetest.DataLine)
@@ -314,6 +323,7 @@ const (
 )
 
 func TestRolloutHaltsForADeletionThatNoPreviewShows(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	data := releasetest.LineIf(`xr "status.value"`, releasetest.DataLine)
 	halt := func(env *releasetest.Env, lines ...string) string {
@@ -363,6 +373,7 @@ func TestRolloutHaltsForADeletionThatNoPreviewShows(t *testing.T) {
 }
 
 func TestRolloutHaltsWhenAConsumerIsHarmed(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	misspell := func(env *releasetest.Env, inner *v1.Composition) {
 		env.Start("data")
@@ -438,6 +449,7 @@ func TestRolloutHaltsWhenAConsumerIsHarmed(t *testing.T) {
 }
 
 func TestRolloutFinishesWhileTenantsChangeConsumersAfterTheFirstTrial(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.CacheKind)
 		shared := env.DefineTemplate("shared", outputLine, releasetest.VersionLine("a"))
@@ -476,6 +488,7 @@ func TestRolloutFinishesWhileTenantsChangeConsumersAfterTheFirstTrial(t *testing
 }
 
 func TestRolloutApprovalCoversOnlyTheNamedDeletions(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.CacheKind)
 		const record = `record: {{mr "record" ""}}`
@@ -494,6 +507,7 @@ func TestRolloutApprovalCoversOnlyTheNamedDeletions(t *testing.T) {
 }
 
 func TestRolloutPolicyStaysInForceWhenDeleted(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.CacheKind)
 		env.DefineTemplate("main", releasetest.DataLine)
@@ -521,6 +535,7 @@ func TestRolloutPolicyStaysInForceWhenDeleted(t *testing.T) {
 }
 
 func TestRolloutWaitsForAnApprovedDeletion(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.CacheKind)
 		const grace = `{"metadata": {"annotations": {%q: %q}}}`
@@ -539,6 +554,7 @@ func TestRolloutWaitsForAnApprovedDeletion(t *testing.T) {
 }
 
 func TestRolloutDoesNotWaitForAPrune(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.BucketKind)
 		env.DefineTemplate("main", releasetest.DataLine)
@@ -555,6 +571,7 @@ func TestRolloutDoesNotWaitForAPrune(t *testing.T) {
 }
 
 func TestRolloutHaltMakesNoRequestWhenResponsesExpire(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.BucketKind)
 		config := env.CreateEnvironment("before: set")

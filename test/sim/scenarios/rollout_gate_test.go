@@ -12,11 +12,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/releasetest"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
 func TestRolloutPreviewPreventsWrites(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env, xrs := rollouttest.NewFleet(t, "size: s, backup: true")
 		expectWrites := env.RecordWrites()

@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
@@ -32,6 +33,7 @@ func composeInput(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, erro
 }
 
 func TestRolloutThatLosesAKeyAwaitsApproval(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, tc := range map[string]struct{ group, kind, field, wrapper string }{
 		"Release": {"helm.m.crossplane.io", "Release", "values", "%s"},

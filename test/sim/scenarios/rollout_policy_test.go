@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
@@ -59,6 +60,7 @@ func TestRolloutHoldsOnMistakesUntilThePolicyIsGone(t *testing.T) {
 }
 
 func TestRolloutIsNotHaltedByTenants(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := rollouttest.New(framework.Parallel(t))
 		env.Define(framework.AppKind, env.Step("size: s"))
@@ -118,6 +120,7 @@ func TestRolloutKeepsTheRevisionOfAReplacedXR(t *testing.T) {
 }
 
 func TestRolloutSelectsClaimsByNamespace(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env, dev := rollouttest.New(framework.Parallel(t)), framework.New(t)
 		env.Define(framework.XTeamKind, env.Step("size: s"))
@@ -150,6 +153,7 @@ func TestRolloutSelectsClaimsByNamespace(t *testing.T) {
 }
 
 func TestRolloutCoversNestedXRs(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := rollouttest.New(framework.Parallel(t))
 		inner := installation.Composition(framework.AppKind, env.Step(""))

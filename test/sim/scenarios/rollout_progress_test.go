@@ -15,6 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/releasetest"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 	"github.com/crosswatch-io/crosswatch/test/framework/statuswatch"
@@ -59,6 +60,7 @@ func TestRolloutWaitsForALatePhase(t *testing.T) {
 }
 
 func TestRolloutToleratesErrorsDuringCreation(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.BucketKind)
 		env.DefineTemplate("main", releasetest.VersionLine("a"))
@@ -76,6 +78,7 @@ func TestRolloutToleratesErrorsDuringCreation(t *testing.T) {
 }
 
 func TestRolloutStaysHaltedWhileAnAsynchronousUpdateIsRetried(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.BucketKind)
 		env.DefineTemplate("main", releasetest.SizedLine("s"))
@@ -94,6 +97,7 @@ func TestRolloutStaysHaltedWhileAnAsynchronousUpdateIsRetried(t *testing.T) {
 }
 
 func TestRolloutLetsTeardownsFinishWithARecreatedComposition(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := releasetest.New(t, buckettest.CacheKind)
 		c := env.DefineTemplate("main", releasetest.LineIf(`not (xr "spec.backup")`, releasetest.DataLine))
@@ -116,6 +120,7 @@ func TestRolloutLetsTeardownsFinishWithARecreatedComposition(t *testing.T) {
 }
 
 func TestRolloutFinishesEachOfTwoChannels(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env, xrs := rollouttest.NewFleet(t, "size: s")
 		publish := func(channel, input string) {
@@ -139,6 +144,7 @@ func TestRolloutFinishesEachOfTwoChannels(t *testing.T) {
 }
 
 func TestRolloutPolicyIsCurrentInEveryPhase(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := rollouttest.New(framework.Parallel(t))
 		watch := statuswatch.Start(env.Env, env.Policy)

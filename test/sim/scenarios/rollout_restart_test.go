@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
@@ -88,6 +89,7 @@ func (c *canary) waitDeletion(resourceName string, states ...xr.DeletionState) (
 }
 
 func TestOmissionsStayTogetherAfterARestart(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		c := newCanary(t)
 		c.release()
@@ -122,6 +124,7 @@ func TestOmissionsStayTogetherAfterARestart(t *testing.T) {
 }
 
 func TestTrialKeepsWaitingForAConsumerAfterARestart(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		c := newCanary(t)
 		spec := framework.ComposedBy(c.Compose(framework.AppKind, "consumer", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {

@@ -8,10 +8,12 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
 func TestRolloutRollsBackUnlessThatWouldDelete(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env, xrs := rollouttest.NewFleet(t, "size: s")
 		env.Govern(rollouttest.OneCanary + ", onFailure: Rollback")
@@ -53,6 +55,7 @@ func TestRolloutReturnsNoXRForAFailureAfterATrial(t *testing.T) {
 }
 
 func TestRolloutFollowsEditsWhileItIsUnfinished(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env, _ := rollouttest.NewFleet(t, "size: s")
 		stable := env.Govern("steps: [{count: 1, soak: 1h}]")

@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
@@ -74,6 +75,7 @@ func labelReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 }
 
 func TestRolloutOfTheSchedulerFinishesWhileTenantsScale(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		base := framework.New(t)
 		env := &rollouttest.Env{Env: base, Composition: installScheduler(base, definePlainReplicas)}

@@ -23,6 +23,7 @@ import (
 	xrview "github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -195,6 +196,7 @@ func TestBriefGapInAParentsInputDeletesNothing(t *testing.T) {
 
 // The WatchPolicy delays the parent's reconcile for the restored object past the grace period.
 func TestNestedXRWaitsForThrottledParent(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := framework.Parallel(t)
 		source := scenario.PrivateKind(env, "settings", "Source", extv1.NamespaceScoped)

@@ -215,6 +215,7 @@ func (c *chain) expectReleaseToFinish() {
 }
 
 func TestNestedXRWaitsForItsParentAfterARestart(t *testing.T) {
+	label.Mark(t, label.Long)
 	direct, throughClaim := []string{parentKind, childKind}, []string{parentKind, claimKind, childKind}
 	for name, tc := range map[string]struct {
 		kinds   []string
@@ -249,6 +250,7 @@ func TestNestedXRWaitsForItsParentAfterARestart(t *testing.T) {
 
 // The parent's first reconcile precedes the grandparent's, so only its second passes the new field on.
 func TestNestedXRWaitsForAChangeFromItsGrandparent(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		c := newChain(t, grandparentKind, parentKind, childKind)
 		var resumeGrandparent func()
@@ -298,6 +300,7 @@ func TestNestedXRReportsThatItsParentCannotBeWatched(t *testing.T) {
 }
 
 func TestReleaseWaitsForAParentThatIsStuck(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, block := range map[string]func(c *chain, isStuck bool){
 		"Paused": func(c *chain, isStuck bool) {
 			c.MergePatch(c.root, `{"metadata":{"annotations":{%q:"%t"}}}`, v1.AnnotationPaused, isStuck)
@@ -393,6 +396,7 @@ func TestChangeThatIsPassedOnDuringTheVerificationIsNotMissed(t *testing.T) {
 }
 
 func TestNestedXRDoesNotWaitForAParentThatCannotUpdateIt(t *testing.T) {
+	label.Mark(t, label.Long)
 	// expectDeletion calls whileStopped during the restart.
 	expectDeletion := func(c *chain, whileStopped func()) {
 		c.Cluster.Operator.RestartAfter(func() {

@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -51,6 +52,7 @@ func (env stuckParent) setParentStep(function string) {
 }
 
 func TestChildHoldsItsDeletionsWhileItsParentIsStuck(t *testing.T) {
+	label.Mark(t, label.Long)
 	failWith := func(handler func(*fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error)) func(stuckParent) func() {
 		return func(env stuckParent) func() {
 			env.ServeFunction("broken", handler)

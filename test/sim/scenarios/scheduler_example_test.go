@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/agent"
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/scheduler"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const schedulerGroup = "inference.example.org"
@@ -126,6 +127,7 @@ func expectServing(env *framework.Env, want int) {
 }
 
 func TestWaitingDeploymentsDoNotOvercommitANewCluster(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := framework.New(t)
 		installScheduler(env, defineReplicaXRs)
@@ -139,6 +141,7 @@ func TestWaitingDeploymentsDoNotOvercommitANewCluster(t *testing.T) {
 }
 
 func TestSimultaneousDeploymentsDoNotOvercommitACluster(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := framework.New(t)
 		installScheduler(env, defineReplicaXRs)

@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const managedElsewhere = "outside this XR already manages"
@@ -36,6 +37,7 @@ func xrOf(env holdtest.Access, root *unstructured.Unstructured) *unstructured.Un
 }
 
 func TestSecondTeamCannotManageTheBucketOfTheFirst(t *testing.T) {
+	label.Mark(t, label.Long)
 	for _, kind := range []schema.GroupVersionKind{framework.AppKind, framework.XTeamKind} {
 		t.Run(kind.Kind, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {
@@ -75,6 +77,7 @@ func TestSecondTeamCannotManageTheBucketOfTheFirst(t *testing.T) {
 }
 
 func TestOneOfTwoSimultaneousXRsGetsTheBucket(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		a := holdtest.NewAccess(t, framework.AppKind)
 		teams := []holdtest.Access{a, a.Neighbor()}
@@ -121,6 +124,7 @@ func TestObserverCannotStartToManageTheBucketOfAnotherTeam(t *testing.T) {
 }
 
 func TestTeamsUseOneNameForDifferentBuckets(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, specs := range map[string][2]string{
 		"regions":         {"forProvider: {region: north}", "forProvider: {region: south}"},

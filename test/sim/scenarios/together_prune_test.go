@@ -10,10 +10,12 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestPruneAcrossXRsDeletesManagedResourcesBeforeTheirCredentials(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, tc := range map[string]struct{ parent, child []string }{
 		"credentials with the database": {parent: []string{"owner", "reader"}, child: []string{"db", "password"}},

@@ -18,9 +18,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 func TestLoginsThatAreOmittedWithTheirDatabaseWorkUntilAndAfterTheRevert(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, platform := range map[string]func(holdtest.Access) map[string]any{
 		"one XR": func(env holdtest.Access) map[string]any { return env.Resources("db", "owner", "reader") },
@@ -83,6 +85,7 @@ func TestLoginIsDeletedOnceItIsOmittedWithoutADatabase(t *testing.T) {
 }
 
 func TestRemovalFromANumberedListDeletesOnlyThatUser(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for removed, remaining := range map[string][]string{"ann": {"bob", "eve"}, "bob": {"ann", "eve"}} {
 		t.Run("without "+removed, func(t *testing.T) {

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 	"github.com/crosswatch-io/crosswatch/test/framework/tenanttest"
 )
@@ -98,6 +99,7 @@ func expectNarrowLists(t *testing.T, requests []auditv1.Event, limit int) {
 }
 
 func TestOmissionInAFleetSharesItsReads(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		const xrs, budget = 64, 14
 		env := holdtest.NewIn(framework.New(t), framework.AppKind, "")
@@ -117,6 +119,7 @@ func TestOmissionInAFleetSharesItsReads(t *testing.T) {
 }
 
 func TestOmissionInAWideXRListsEachKindOnce(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		const width = 100
 		env := holdtest.NewIn(framework.New(t), framework.AppKind, "")
@@ -130,6 +133,7 @@ func TestOmissionInAWideXRListsEachKindOnce(t *testing.T) {
 }
 
 func TestReadsOfOmissionsGrowLinearlyWithTheSiblings(t *testing.T) {
+	label.Mark(t, label.Long)
 	var reads []int
 	for _, siblings := range []int{3, 30} {
 		t.Run(strconv.Itoa(siblings), func(t *testing.T) {
@@ -157,6 +161,7 @@ func TestReadsOfOmissionsGrowLinearlyWithTheSiblings(t *testing.T) {
 
 // The list by label must not vouch for an object that it lacks.
 func TestDeletionWaitsForAResourceThatTheListOfItsTreeLacks(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, change := range map[string]func(env holdtest.Fixture, o *unstructured.Unstructured){
 		"Changed": func(env holdtest.Fixture, o *unstructured.Unstructured) {
 			env.MergePatch(o, `{"data":{"new":"value"}}`)

@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/movetest"
 )
 
@@ -71,6 +72,7 @@ func TestDeletionIsStoredBeforeItHappensDespiteCrashes(t *testing.T) {
 }
 
 func TestMovedResourceSurvivesACrashAtEachWrite(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := newMoveEnv(t)
 		check := env.ForbidCreates()
@@ -90,6 +92,7 @@ func TestMovedResourceSurvivesACrashAtEachWrite(t *testing.T) {
 }
 
 func TestCrashAtEachWriteLeavesOneXR(t *testing.T) {
+	label.Mark(t, label.Long)
 	for _, policy := range []string{"Background", "Foreground"} {
 		t.Run(policy, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {

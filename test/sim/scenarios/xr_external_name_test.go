@@ -14,6 +14,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // withUser returns the bucket "db", and the login under the resource name.
@@ -100,6 +101,7 @@ func TestReleaseCannotRenameOnlyTheLoginOfAnImportedDatabase(t *testing.T) {
 }
 
 func TestDatabaseKeepsItsParents(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for _, field := range []string{"resourceGroupName", "serverId", "serverName", "accountName", "instance", "datasetId", "keyRing", "databaseName"} {
 		t.Run(field, func(t *testing.T) {
@@ -139,6 +141,7 @@ func renameWithoutProvider(t *testing.T) (env holdtest.Fixture, x, successor *un
 }
 
 func TestRenamedResourceWaitsForTheExternalNameOfItsSuccessor(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	t.Run("the same", func(t *testing.T) {
 		framework.Scenario(t, func(t *testing.T) {

@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 	"github.com/crosswatch-io/crosswatch/test/framework/statuswatch"
 )
@@ -164,6 +165,7 @@ func TestHealthNamesAFailedUpdateAtEveryLevel(t *testing.T) {
 }
 
 func TestHealthIsCurrentOnlyForAGenerationThatSucceeded(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for applied, composed := range map[schema.GroupVersionKind]schema.GroupVersionKind{framework.AppKind: framework.AppKind, framework.TeamKind: framework.XTeamKind} {
 		t.Run(applied.Kind, func(t *testing.T) {
@@ -312,6 +314,7 @@ func TestHealthIsPendingDuringTheFirstListOfAKind(t *testing.T) {
 }
 
 func TestHealthFollowsTheXRD(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		status string

@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -63,6 +64,7 @@ func TestUpdateLoopIsThrottledUntilItEnds(t *testing.T) {
 }
 
 func TestOnlyTheEventsOfLoopingObjectsWait(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env, server := scenario.NewApp(t, "writer", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 			rsp, err := framework.ReaderFunction(req)

@@ -12,6 +12,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/tenanttest"
 )
 
@@ -82,6 +83,7 @@ func TestObjectCannotPoseAsAResourceOfAnotherNamespace(t *testing.T) {
 
 // The restart shows that the proof is stored.
 func TestRepeatedNamespaceDoesNotRedirectANewResource(t *testing.T) {
+	label.Mark(t, label.Long)
 	const renamed = v1.AnnotationCompositionResourceName + ": admin"
 	for name, tc := range map[string]struct {
 		kind             schema.GroupVersionKind
@@ -120,6 +122,7 @@ func TestRepeatedNamespaceDoesNotRedirectANewResource(t *testing.T) {
 }
 
 func TestRepeatedNameDoesNotChooseAnObjectInAnotherNamespace(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, tc := range map[string]struct {
 		kind, annotation string
 		wasDetached      bool

@@ -123,6 +123,7 @@ func (r *recursion) expectNoLevelBelow(level int) {
 }
 
 func TestCompositionThatNestsItselfStopsAndCanBeDeleted(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		kind   schema.GroupVersionKind
@@ -200,6 +201,7 @@ func TestCompositionThatNestsTwoCopiesStopsAtAboutAThousandXRs(t *testing.T) {
 }
 
 func TestRecursionEndsWhenTheCompositionIsCorrected(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		r := newRecursion(t, framework.AppKind, "")
 		root := r.start()
@@ -212,6 +214,7 @@ func TestRecursionEndsWhenTheCompositionIsCorrected(t *testing.T) {
 }
 
 func TestRecursionDoesNotGrowWhileAnAncestorIsNotCached(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		r := newRecursion(t, framework.TeamKind, "")
 		r.start()
@@ -233,6 +236,7 @@ func TestRecursionDoesNotGrowWhileAnAncestorIsNotCached(t *testing.T) {
 }
 
 func TestXRThatIsNestedTooDeeplyKeepsItsResourcesAndItsTeardown(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		// The root has another Composition at first, so the last level composes its data.
 		r := newRecursion(t, framework.AppKind, v1.DeletionPipeline)

@@ -26,6 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/tenanttest"
 )
 
@@ -50,6 +51,7 @@ func expectOnlyOwnSecrets(tenant *tenanttest.Tenant) {
 }
 
 func TestSecretCannotPoseInAnXRWithoutRecords(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, loss := range map[string]string{"Takeover": afterTakeover, "Restore": afterRestore} {
 		// While "app" is desired, both resources name one Secret, and that conflict alone prevents the leak.
 		for _, isDesired := range []bool{true, false} {
@@ -139,6 +141,7 @@ func composeStages(namespace string) functions.Handler {
 }
 
 func TestXRWithoutRecordsConfirmsItsResources(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, tc := range map[string]struct {
 		kind schema.GroupVersionKind
 		// edit comes with the loss. A remedy means that the XR must stop first.
@@ -204,6 +207,7 @@ func composeGrant(namespace string) functions.Handler {
 }
 
 func TestConfigMapCannotPoseAsABucket(t *testing.T) {
+	label.Mark(t, label.Long)
 	for _, kind := range []schema.GroupVersionKind{framework.AppKind, framework.ClusterAppKind} {
 		for _, isDesired := range []bool{true, false} {
 			t.Run(fmt.Sprint(kind.Kind, "/desired=", isDesired), func(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -42,6 +43,7 @@ func waitComposedConfigMaps(env *framework.Env, want map[string][]string) {
 }
 
 func TestReplacedXRFindsItsResources(t *testing.T) {
+	label.Mark(t, label.Long)
 	for name, restart := range map[string]bool{"WhileRunning": false, "WhileStopped": true} {
 		t.Run(name, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {
