@@ -75,7 +75,8 @@ func DetachPatch(o *model.Observation) map[string]any {
 // DetachSecretPatch keeps a Secret that an orphaned managed resource owns. It removes all owners, as
 // DetachPatch does. Its mark lets a repeated command tell the Secret from one that never had an owner.
 func DetachSecretPatch(mr metav1.Object) map[string]any {
-	patch := DetachPatch(&model.Observation{Object: &unstructured.Unstructured{}})
+	secret := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Secret"}}
+	patch := DetachPatch(&model.Observation{Object: secret})
 	_ = unstructured.SetNestedField(patch, string(mr.GetUID()), "metadata", "annotations", v1.AnnotationDetached) // The path has only maps.
 	// These labels keep the password from the claims of other namespaces; see guard.Existing.CheckKeptSecret.
 	tenant := mr.GetLabels()[v1.LabelClaimNamespace]

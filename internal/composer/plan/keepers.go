@@ -176,8 +176,8 @@ func (k keeping) label(keepers xr.Keepers) types.UID {
 	return ""
 }
 
-// patch returns nil if the Secret is up to date. Detaching a Secret can remove its label, which only its next
-// owner restores.
+// patch returns nil if the Secret is up to date. A stored Secret can have keepers but no label, which only its
+// next owner restores.
 func (k keeping) patch() map[string]any {
 	stored := xr.KeepersOf(k.secret)
 	keepers := k.keepers(stored)
