@@ -215,7 +215,7 @@ docs: ## Build the documentation site into dist/site with MKDOCS=mkdocs. Fails o
 	$(MKDOCS) build --strict
 
 # $(call go-fix,FLAGS) runs go fix on each module that has code.
-go-fix = for module in . charts/test hack/controlplane hack/tools/thirdparty; do go -C $$module fix $(1) -tags integration,ci,slow,external ./...; done
+go-fix = for module in . charts/test hack/controlplane hack/tools/thirdparty; do go -C $$module fix $(1) -tags integration,ci,slow,external ./... || exit; done
 
 .PHONY: format
 format: ## Format the Go code, and apply the modernizations of go fix.
@@ -277,7 +277,7 @@ test-unit: controlplane
 	$(RACE_ENV) SKIP_LABELS=$(if $(RACE),,long) $(call run-tests,$(UNIT) $(HARNESS),$(RACE_FLAG))
 
 test-scenarios:
-	$(RACE_ENV) SKIP_LABELS=long $(call run-tests,./test/sim/dependencies ./test/sim/differential ./test/sim/scenarios,-count 1 -short $(RACE_FLAG))
+	$(RACE_ENV) SKIP_LABELS=long $(call run-tests,$(addprefix ./test/sim/,dependencies differential scenarios scheduling),-count 1 -short $(RACE_FLAG))
 
 test-main: controlplane
 	$(call run-real-tests,./test/integration ./test/e2e/operator,-tags integration)
@@ -302,14 +302,15 @@ ci-e2e: build controlplane
 ci-real-scenarios: controlplane
 	SERVER=real ONLY_LABELS=real $(call run-real-tests,./test/sim/safety ./test/sim/scenarios)
 
+# .ci/run gives these three only the CPU time that the other targets leave.
 ci-long-scenarios:
-	ONLY_LABELS=long $(call run-tests,./test/sim/scenarios,-count 1)
+	ONLY_LABELS=long $(call run-tests,./test/sim/scenarios,-count 1 -timeout 80m)
 
 ci-safety:
-	$(call run-tests,./test/sim/safety,-count 1)
+	$(call run-tests,./test/sim/safety,-count 1 -timeout 80m)
 
 ci-scheduling:
-	SEEDS=1 SKIP_LABELS=largest $(call run-tests,./test/sim/scheduling,-count 1)
+	SEEDS=1 ONLY_LABELS=long SKIP_LABELS=largest $(call run-tests,./test/sim/scheduling,-count 1 -timeout 80m)
 
 .PHONY: test-all
 test-all: build controlplane ci-chart test-integration ## Run all tests that need no outside program.

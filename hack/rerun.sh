@@ -18,4 +18,12 @@ fi
 name=${BASH_REMATCH[1]}
 package=${*: -1}
 grep --quiet "\"Package\":\"$package\".*\"$name has failed, and may be flaky" "$GOTESTSUM_JSONFILE"
-exec go test -json "${@:1:$#-1}" -count 3 "$package"
+
+# Each run has its own control plane, because a test may leave objects behind. A skipped test has not passed.
+status=0
+for _ in 1 2 3; do
+	events=$(go test -json "$@") || status=1
+	echo "$events"
+	grep --quiet "\"Action\":\"pass\".*\"Test\":\"$name\"" <<<"$events" || status=1
+done
+exit $status

@@ -16,7 +16,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
-	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -64,7 +63,6 @@ func TestUpdateLoopIsThrottledUntilItEnds(t *testing.T) {
 }
 
 func TestOnlyTheEventsOfLoopingObjectsWait(t *testing.T) {
-	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env, server := scenario.NewApp(t, "writer", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 			rsp, err := framework.ReaderFunction(req)

@@ -245,6 +245,7 @@ func TestOwnResourcesDoNotWaitForEndlessAllocations(t *testing.T) {
 }
 
 func TestNoEventWaitsForTheTurnOfAnotherNamespace(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		calls := &callLog{}
 		p := newPlatform(t, framework.AppKind, calls.wrap)

@@ -15,6 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/priority"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -99,6 +100,7 @@ func (p *stalledPlatform) expectPrompt(what string, timer time.Duration, change 
 }
 
 func TestOtherXRDsWorkWhileThePoolIsHeld(t *testing.T) {
+	label.Mark(t, label.Long)
 	parallelIfSimulated(t)
 	for name, stall := range map[string]func(*stalledPlatform){
 		"WritesHang": func(p *stalledPlatform) {

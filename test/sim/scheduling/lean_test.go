@@ -152,6 +152,7 @@ func (g *leanGuide) expectAtRest(wantUsed map[string]int64, wantReady int) {
 }
 
 func TestLeanSchedulerOfTheGuideFillsClustersExactly(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		g := installLeanGuide(t)
 		xrs := g.deploy("model", 6)

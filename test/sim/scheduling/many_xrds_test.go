@@ -183,6 +183,7 @@ func (c wideChange) alreadyStarted() map[string]float64 {
 }
 
 func TestSmallChangeDoesNotWaitForAFanOutToManyXRDs(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	parallelIfSimulated(t)
 	for name, tc := range map[string]wideChange{
@@ -259,6 +260,7 @@ func (o *overload) changeDuringAWideOne(xrsOfEachKind int, wide wideChange, chan
 }
 
 func TestManyXRDsRunFewReconcilesAtOnce(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		o := newWidePlatform(t, manyXRDs)
 		xrsOfEachKind := 30
@@ -283,6 +285,7 @@ func TestManyXRDsRunFewReconcilesAtOnce(t *testing.T) {
 }
 
 func TestChangesBorrowBesideRenewalsAndEditsInManyXRDs(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		o := newWidePlatform(t, manyXRDs)

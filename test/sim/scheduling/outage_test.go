@@ -19,6 +19,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
@@ -65,6 +66,7 @@ func (o *overload) interrupted() sets.Set[string] {
 }
 
 func TestOnlyChangedXRsReportABriefOutage(t *testing.T) {
+	label.Mark(t, label.Long)
 	cases := map[string]struct {
 		shape
 		xrs  int
@@ -145,6 +147,7 @@ func (o *overload) oldestCall() time.Time {
 }
 
 func TestAllXRsReportALongOutage(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		o := newOverload(t, shape{}, 2)
 		o.grow(30, 0)
@@ -171,6 +174,7 @@ func TestAllXRsReportALongOutage(t *testing.T) {
 
 // Each short life of the function renews a few XRs, which must not hide the outage from the others.
 func TestXRsReportAFunctionInACrashLoop(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		if !framework.IsSimulated() {
 			t.Skip("the crash loop takes 20 minutes")
@@ -195,6 +199,7 @@ func TestXRsReportAFunctionInACrashLoop(t *testing.T) {
 
 // The release calls a new function, which fails from the canary's first renewal on.
 func TestRolloutHaltsIfTheCanaryCannotReachItsFunction(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		policy          string

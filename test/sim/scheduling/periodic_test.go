@@ -104,6 +104,7 @@ func changeDuringOverload(o *overload, sizes []int) {
 }
 
 func TestRolloutsAndPlacementsDoNotWaitForRenewals(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		o := newOverload(t, shape{xrds: 20}, 2)
@@ -139,6 +140,7 @@ func TestRolloutsAndPlacementsDoNotWaitForRenewals(t *testing.T) {
 }
 
 func TestDeletionCheckRaisesTheRenewalOfTheParent(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		const grace = 90 * time.Second // The parent's response expires during it.
@@ -161,6 +163,7 @@ func TestDeletionCheckRaisesTheRenewalOfTheParent(t *testing.T) {
 }
 
 func TestRenewalsGoOnDuringNonstopChanges(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	parallelIfSimulated(t)
 	// With many XRDs, a renewal waits at the function for longer than a reconcile may take.
@@ -193,6 +196,7 @@ func TestRenewalsGoOnDuringNonstopChanges(t *testing.T) {
 }
 
 func TestRenewalsArePunctualWithoutOverload(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	parallelIfSimulated(t)
 	for name, tc := range map[string]struct {

@@ -24,6 +24,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 const steps = 12
@@ -156,6 +157,7 @@ func (p *platform) findUnserved(deployments []*unstructured.Unstructured) string
 }
 
 func TestPlacementsFitTheCapacityThatTheyRead(t *testing.T) {
+	label.Mark(t, label.Long)
 	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand) {
 		for _, violation := range playScheduler(newPlatform(t, kind, nil), random) {
 			t.Error(violation)
@@ -164,6 +166,7 @@ func TestPlacementsFitTheCapacityThatTheyRead(t *testing.T) {
 }
 
 func TestPlacementsFitWhileResponsesExpire(t *testing.T) {
+	label.Mark(t, label.Long)
 	if testing.Short() {
 		t.Skip("a short run has only the seeds without timers")
 	}
@@ -176,6 +179,7 @@ func TestPlacementsFitWhileResponsesExpire(t *testing.T) {
 }
 
 func TestLeanPlacementsAndResizesFitTheCapacityThatTheyRead(t *testing.T) {
+	label.Mark(t, label.Long)
 	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand) {
 		p := newPlatform(t, kind, nil)
 		p.lean = true
@@ -249,6 +253,7 @@ func playAllocator(env *framework.Env, kind schema.GroupVersionKind, random *ran
 }
 
 func TestRangesInStatusesNeverOverlap(t *testing.T) {
+	label.Mark(t, label.Long)
 	forEachKindAndSeed(t, func(t *testing.T, kind schema.GroupVersionKind, random *rand.Rand) {
 		for _, violation := range playAllocator(newAllocator(t, kind), kind, random) {
 			t.Error(violation)
@@ -258,6 +263,7 @@ func TestRangesInStatusesNeverOverlap(t *testing.T) {
 
 // This is the control of the two properties.
 func TestParallelXRsOverbook(t *testing.T) {
+	label.Mark(t, label.Long)
 	if testing.Short() {
 		t.Skip("a short run omits the control")
 	}

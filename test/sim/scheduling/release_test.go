@@ -200,6 +200,7 @@ func changeDuringALargeOne(o *overload, sizes []int, large largeChange) {
 }
 
 func TestLargeChangeKeepsHalfOfTheCalls(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		const databases = 30

@@ -75,6 +75,7 @@ func TestXRsOfTwoXRDsDoNotOverbookTheirPool(t *testing.T) {
 }
 
 func TestPlacementsOfSeveralXRDsFitTheCapacityThatTheyRead(t *testing.T) {
+	label.Mark(t, label.Long)
 	forEachSeed(t, func(t *testing.T, random *rand.Rand) {
 		p := newPlatform(t, framework.AppKind, confineApps)
 		p.shareWith(framework.TeamKind, framework.ClusterAppKind)
@@ -102,6 +103,7 @@ func TestXRDGetsTheTurnBesideEndlessAllocations(t *testing.T) {
 
 // All schedulers select the same Gadgets, and one of the others has the XRD of the hung one.
 func TestHungSchedulerOfAnotherKindDelaysNoAllocation(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		b := newBlocker()
 		defer b.release()
@@ -146,6 +148,7 @@ func TestHungSchedulerOfAnotherKindDelaysNoAllocation(t *testing.T) {
 }
 
 func TestXRDReportsAKindThatAnotherShardAllocates(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := framework.New(t)
 		kinds := env.DefineKinds("Staying", "Moving", "Idle")
@@ -187,6 +190,7 @@ func TestXRDReportsAKindThatAnotherShardAllocates(t *testing.T) {
 
 // Each XRD allocates only its own kind, but the XRs of both draw from the same ranges.
 func TestXRDReportsAnotherShardThatAllocatesInTheStatus(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := framework.New(t)
 		kinds := env.DefineKinds("Near", "Far", "Unused")

@@ -14,6 +14,7 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
 // A slowFleet shares a healthy function, which serves its slots at once, and needs the cost for each call.
@@ -25,6 +26,7 @@ type slowFleet struct {
 }
 
 func TestSlowFunctionFailsNoXR(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	rideOutEach(t, map[string]slowFleet{"FifteenXRDs": {xrds: 15, xrs: 150, slots: 1, cost: time.Second}})
 }
@@ -96,6 +98,7 @@ func (o *overload) timeEdit(xr *unstructured.Unstructured, edit int) time.Durati
 }
 
 func TestHungFunctionIsReportedAndLeavesTheWorkersToOthers(t *testing.T) {
+	label.Mark(t, label.Long)
 	skipLargeFleetIfShort(t)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		o := newWidePlatform(t, 4)

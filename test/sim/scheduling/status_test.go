@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -108,6 +109,7 @@ func failStatusOf(name string) faults.Fault {
 }
 
 func TestNoResourceUsesARangeThatTheStatusLacks(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		n := newNetwork(framework.New(t).AsShipped(), framework.AppKind)
 		fault := n.Cluster.Operator.Proxy.Inject(failStatusOf("subnet-0"))
@@ -122,6 +124,7 @@ func TestNoResourceUsesARangeThatTheStatusLacks(t *testing.T) {
 }
 
 func TestSubnetsOfSeveralXRDsNeverShareARange(t *testing.T) {
+	label.Mark(t, label.Long)
 	forEachSeed(t, func(t *testing.T, random *rand.Rand) {
 		n := newNetwork(framework.Parallel(t), framework.AppKind, framework.TeamKind, framework.ClusterAppKind)
 		var xrs []*unstructured.Unstructured
@@ -137,6 +140,7 @@ func TestSubnetsOfSeveralXRDsNeverShareARange(t *testing.T) {
 }
 
 func TestMisspelledStatusFieldChangesNoSubnet(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := framework.New(t).AsShipped()
 		xrd := installation.Definition(framework.Group, "Network", v1.ScopeNamespaced, framework.OpenSchema)
@@ -197,6 +201,7 @@ func TestMisspelledStatusFieldChangesNoSubnet(t *testing.T) {
 }
 
 func TestRangeSurvivesANewTypeOfItsStatusField(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.ExclusiveScenario(t, func(t *testing.T) {
 		const item = `{"type":"object","properties":{"range":{"type":"string"}}}`
 		schemaWith := func(field string) string {
