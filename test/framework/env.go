@@ -11,6 +11,8 @@ import (
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
@@ -79,6 +81,14 @@ func Must(t *testing.T, err error) {
 func (env *Env) Must(err error) {
 	env.T.Helper()
 	Must(env.T, err)
+}
+
+// IsOlderThan reports whether the API server has an earlier version than one such as "1.33".
+func (env *Env) IsOlderThan(minor string) bool {
+	env.T.Helper()
+	info, err := discovery.NewDiscoveryClientForConfigOrDie(env.Cluster.AdminConfig()).ServerVersion()
+	env.Must(err)
+	return version.MustParseGeneric(info.GitVersion).LessThan(version.MustParseGeneric(minor))
 }
 
 // CleanupContext returns a context that stays valid in cleanup functions.

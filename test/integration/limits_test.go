@@ -271,7 +271,11 @@ func TestUsageWithDeepManagedFieldsProtects(t *testing.T) {
 	f := usagetest.Fixture{Env: framework.New(t)}
 	used := f.AddConfigMap("used")
 	usage := f.Build(usagetest.Kind, "deep", "spec: {reason: test, of: "+usagetest.Ref(used)+"}")
-	usage.SetManagedFields(deepManagedFields(usage.GetAPIVersion(), 9996))
+	depth := 9996
+	if f.IsOlderThan("1.33") {
+		depth = 9990 // The API server itself cannot encode a list with a deeper object.
+	}
+	usage.SetManagedFields(deepManagedFields(usage.GetAPIVersion(), depth))
 	f.Create(usage)
 	f.WaitAvailable(usage)
 	f.AssertDenied(used, "deep")

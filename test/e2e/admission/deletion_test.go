@@ -7,6 +7,7 @@ package admission
 
 import (
 	"net"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -28,11 +29,14 @@ func createApps(t *testing.T, name string, xrs ...string) {
 	}
 }
 
+// deletedFrom matches the namespace in kubectl's confirmation, which kubectl 1.30 omits.
+var deletedFrom = regexp.MustCompile(`deleted from \S+ namespace`)
+
 // dryRunDelete returns the output of kubectl delete --dry-run=server.
 func dryRunDelete(t *testing.T, args ...string) string {
 	t.Helper()
 	output, _ := cluster.Plane.KubectlCombinedOutput(t.Context(), append([]string{"delete", "--dry-run=server"}, args...)...)
-	return output
+	return deletedFrom.ReplaceAllString(output, "deleted")
 }
 
 func TestDeletionWarnings(t *testing.T) {

@@ -28,6 +28,9 @@ var update = flag.Bool("update", false, "update the golden files in testdata")
 // Kubernetes 1.34 prints the value's type, and 1.37 the value or nothing.
 var rejectedValue = regexp.MustCompile(`^(The \w+ "\S+" is invalid: \S+: Invalid value: )"[^"]*": `)
 
+// rejectedRule matches a CEL rule in an error of the API server, which Kubernetes 1.30 prints as a Go value, and 1.34 as JSON.
+var rejectedRule = regexp.MustCompile(`(\.rule: Invalid value: ).*?: (compilation failed)`)
+
 // Each manifest in testdata is applied as a dry run, and kubectl's output is compared with the .txt
 // file of the same name. --validate=false saves kubectl from parsing OpenAPI documents, and
 // server-side apply rejects unknown fields anyway.
@@ -45,6 +48,7 @@ func TestValidationMessages(t *testing.T) {
 		t.Run(strings.TrimSuffix(strings.TrimPrefix(manifest, "testdata/"), ".yaml"), func(t *testing.T) {
 			expectGolden(t, strings.TrimSuffix(manifest, ".yaml")+".txt", func() string {
 				output, _ := cluster.Plane.KubectlCombinedOutput(t.Context(), "apply", "--server-side", "--dry-run=server", "--validate=false", "-f", manifest)
+				output = rejectedRule.ReplaceAllString(output, "$1$2")
 				return rejectedValue.ReplaceAllString(output, "$1")
 			})
 		})

@@ -84,7 +84,9 @@ func TestAPIServerNamespaceDeletion(t *testing.T) {
 }
 
 func TestAPIServerCRDDeletion(t *testing.T) {
-	serverScenario(t, func(f *serverFixture) { f.deleteContainer(f.define(), apierrors.IsForbidden) })
+	// Kubernetes 1.30 rejects the creation with status 405.
+	isRejection := func(err error) bool { return apierrors.IsForbidden(err) || apierrors.IsMethodNotSupported(err) }
+	serverScenario(t, func(f *serverFixture) { f.deleteContainer(f.define(), isRejection) })
 }
 
 // deleteContainer checks that a namespace or CRD deletes its objects, rejects new ones, and waits for finalizers.

@@ -73,6 +73,9 @@ func TestAPIServerWatchResumesAndSelects(t *testing.T) {
 
 func TestAPIServerWatchSendsInitialEvents(t *testing.T) {
 	serverScenario(t, func(f *serverFixture) {
+		if f.IsOlderThan("1.34") {
+			f.T.Skip("streaming lists are enabled by default since Kubernetes 1.34")
+		}
 		f.Must(f.patch(f.create("a", `{}`), `metadata: {labels: {state: new}}`))
 		plain := f.watch(metav1.ListOptions{})
 		streamed := f.watch(metav1.ListOptions{
