@@ -72,6 +72,12 @@ func (c *testCluster) eventually(isWanted func(string) bool, args ...string) str
 	return got
 }
 
+// waitCreated replaces kubectl wait --for=create, which kubectl 1.30 lacks.
+func (c *testCluster) waitCreated(args ...string) {
+	c.t.Helper()
+	c.eventually(func(string) bool { return true }, append([]string{"get"}, args...)...)
+}
+
 func (c *testCluster) protectAll() {
 	c.t.Helper()
 	c.bash(".", `kubectl create -f - <<<'{"apiVersion": "crosswatch.io/v1alpha1", "kind": "ProtectionPolicy", "metadata": {"name": "all"}, "spec": {"protect": [{"resourceName": "*"}]}}'`)
@@ -280,7 +286,7 @@ func TestUpgradeAndUninstall(t *testing.T) {
 	}
 	s.kubectl("label", "inferencecluster", "west", "ready=true", "--overwrite")
 	s.waitScheduled(2)
-	s.kubectl("wait", "--for=create", "--timeout=2m", "-n", "team-a", "modelserver/chat-1")
+	s.waitCreated("-n", "team-a", "modelserver/chat-1")
 	s.createManagedResource()
 	s.protectAll()
 	s.waitDenied(confirmation, "-n", "team-a", "modeldeployment/chat")

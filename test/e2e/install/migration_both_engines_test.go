@@ -20,7 +20,7 @@ func TestRollbackContinuesIfBothEnginesWereEnabled(t *testing.T) {
 	c.kubectl("create", "deployment", "-n", "default", "tenant", "--image=tenant", "--", "core", "start") // It is no engine.
 	m.migrate(takeOver)
 	const binding = "validatingadmissionpolicybinding/crosswatch-in-use"
-	c.kubectl("wait", "--for=create", "--timeout=2m", binding)
+	c.waitCreated(binding)
 	c.stop()
 	c.kubectl("delete", "pods", "-n", crossplaneNamespace, "--all")
 	m.Must(m.install("crossplane", 2, crossplaneValues))

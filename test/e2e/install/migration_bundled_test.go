@@ -163,7 +163,8 @@ spec:
 
 func TestMigrationsRefuseTheHooksThatFluxWouldRun(t *testing.T) {
 	m := newMigrating(t)
-	apply := func(document string) { m.cluster.bash(t.TempDir(), "kubectl apply -f - <<EOF\n"+document+"\nEOF") }
+	// Without the separator, kubectl 1.30 takes a document that starts with a brace for JSON.
+	apply := func(document string) { m.cluster.bash(t.TempDir(), "kubectl apply -f - <<EOF\n---\n"+document+"\nEOF") }
 	configure := func(spec string) {
 		apply("{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {namespace: default, name: engine}, spec: {" + spec + "}}")
 	}

@@ -66,7 +66,7 @@ func TestRollbackRefusesAPendingDeletionWithoutTheOperator(t *testing.T) {
 	c := m.cluster
 	m.runOperator = true
 	m.migrate(takeOver)
-	c.kubectl("wait", "--for=create", "--timeout=2m", "validatingadmissionpolicybinding/crosswatch-in-use")
+	c.waitCreated("validatingadmissionpolicybinding/crosswatch-in-use")
 	c.stop()
 	m.plan(migration.Rollback)
 	m.recordDeletion("Pending")

@@ -88,9 +88,12 @@ func (d *backedUpDatabase) runJob() {
 		metadata: {ownerReferences: [{apiVersion: batch/v1, kind: Job, name: %s, uid: %q, controller: true, blockOwnerDeletion: true}]}`,
 		d.job.GetName(), d.Get(d.job).GetUID())
 	d.assertIntact()
+	conditions := `{"type": "Complete", "status": "True"}`
+	if !d.IsOlderThan("1.31") {
+		conditions = `{"type": "SuccessCriteriaMet", "status": "True"}, ` + conditions
+	}
 	d.Must(d.Client.Status().Patch(d.T.Context(), d.job, client.RawPatch(types.MergePatchType, fmt.Appendf(nil,
-		`{"status": {"startTime": %[1]q, "completionTime": %[1]q, "succeeded": 1,
-		"conditions": [{"type": "SuccessCriteriaMet", "status": "True"}, {"type": "Complete", "status": "True"}]}}`, time.Now().Format(time.RFC3339)))))
+		`{"status": {"startTime": %[1]q, "completionTime": %[1]q, "succeeded": 1, "conditions": [%[2]s]}}`, time.Now().Format(time.RFC3339), conditions))))
 	d.backedUp = true
 }
 

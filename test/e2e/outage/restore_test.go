@@ -127,9 +127,12 @@ func (c *restoreCluster) populate() {
 	// The upgrade leaves an inactive FunctionRevision whose Deployment is still draining.
 	c.kubectl("patch", "functions.pkg.crossplane.io/database", "--type=merge", "-p", `{"spec":{"package":"registry.example.org/functions/database:v0.2.0"}}`)
 	c.waitHealthy()
-	c.kubectl("wait", "--for=create", "--timeout="+framework.Timeout.String(), "dws/cluster", "dws/databases.example.org",
-		"dws/stacks.example.org", "dws/websites.example.org", "dws/modeldeployments.inference.example.org",
-		"dws/inferenceclusters.inference.example.org", "dws/modelreplicas.inference.example.org")
+	c.eventually(func() error {
+		_, err := c.plane.Kubectl(c.t.Context(), "get", "dws/cluster", "dws/databases.example.org",
+			"dws/stacks.example.org", "dws/websites.example.org", "dws/modeldeployments.inference.example.org",
+			"dws/inferenceclusters.inference.example.org", "dws/modelreplicas.inference.example.org")
+		return err
+	})
 }
 
 func (c *restoreCluster) apply(files ...string) {

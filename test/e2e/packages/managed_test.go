@@ -103,6 +103,9 @@ func TestProviderIsProtectedWhileItHasResources(t *testing.T) {
 	crd := registry.CRD(pkgtest.Group(env), "BucketServerSideEncryptionConfigurationRule")
 	detailed := pkgtest.DetailedCRD(env)
 	detailed.Spec.Conversion = nil
+	if env.IsOlderThan("1.31") {
+		detailed.Spec.Versions[0].SelectableFields = nil // The API server drops them, so each operator would apply them once.
+	}
 	// The first list can precede the provider's roles.
 	env.ExpectForbidden(crd.Spec.Names.Plural)
 	env.ExpectForbidden(detailed.Spec.Names.Plural)
@@ -123,16 +126,16 @@ func TestProviderIsProtectedWhileItHasResources(t *testing.T) {
 	waitSummaries(env, crd.Name, detailed.Name)
 
 	// Neither a restart nor the deletion of one of two objects causes a write.
-	writes := func() (n int) {
+	writes := func() (all []string) {
 		for _, resource := range []string{"clusterusages", "customresourcedefinitions", "managedresourcedefinitions", "managedresourceactivationpolicies", "locks"} {
 			requests, _ := env.Requests(resource)
 			for _, r := range requests {
 				if !slices.Contains([]string{"get", "list", "watch"}, r.Verb) {
-					n++
+					all = append(all, r.Verb+" "+r.RequestURI)
 				}
 			}
 		}
-		return n
+		return all
 	}
 	env.Settle()
 	operator.Stop()
@@ -147,8 +150,8 @@ func TestProviderIsProtectedWhileItHasResources(t *testing.T) {
 	env.Eventually("the controller to start", func() (bool, string) { return reconciles() > stopped, "no reconcile" })
 	env.Delete(first)
 	env.Settle()
-	if n := writes(); n != 0 {
-		t.Errorf("the operator made %d writes, want none", n)
+	if all := writes(); len(all) > 0 {
+		t.Errorf("the operator made the writes %q, want none", all)
 	}
 
 	env.Delete(second)

@@ -85,6 +85,9 @@ func TestLocalWritesEqualDryRuns(t *testing.T) {
 		}
 		for name, w := range o.Writes {
 			t.Run(kind.GVK.Kind+"/"+name, func(t *testing.T) {
+				if w.Subresource != "" && !w.Rejected && i == 0 && env.IsOlderThan("1.33") {
+					t.Skip("before Kubernetes 1.33, a CEL rule that the stored spec breaks also rejects an update of the status")
+				}
 				live := stored
 				desired := mergePatched(t, o.Applied, w.Edit)
 				if w.Create {
