@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/version"
+	apiversion "k8s.io/apimachinery/pkg/version"
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -83,12 +84,18 @@ func (env *Env) Must(err error) {
 	Must(env.T, err)
 }
 
-// IsOlderThan reports whether the API server has an earlier version than one such as "1.33".
-func (env *Env) IsOlderThan(minor string) bool {
+// ServerVersion returns the version of the API server.
+func (env *Env) ServerVersion() *apiversion.Info {
 	env.T.Helper()
 	info, err := discovery.NewDiscoveryClientForConfigOrDie(env.Cluster.AdminConfig()).ServerVersion()
 	env.Must(err)
-	return version.MustParseGeneric(info.GitVersion).LessThan(version.MustParseGeneric(minor))
+	return info
+}
+
+// IsOlderThan reports whether the API server has an earlier version than one such as "1.33".
+func (env *Env) IsOlderThan(minor string) bool {
+	env.T.Helper()
+	return version.MustParseGeneric(env.ServerVersion().GitVersion).LessThan(version.MustParseGeneric(minor))
 }
 
 // CleanupContext returns a context that stays valid in cleanup functions.

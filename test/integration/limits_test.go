@@ -8,6 +8,7 @@ package integration
 import (
 	"encoding/json"
 	"fmt"
+	"go/version"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,6 +42,12 @@ func deepManagedFields(apiVersion string, depth int) []metav1.ManagedFieldsEntry
 	return []metav1.ManagedFieldsEntry{{
 		Manager: "deep", Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: apiVersion, FieldsType: "FieldsV1", FieldsV1: fields,
 	}}
+}
+
+// limitsEncodedDepth reports whether the API server encodes no JSON that is more than 10,000 levels deep in all,
+// with the watch event around an object. That holds if it was built with Go 1.27, as Kubernetes 1.38 is.
+func limitsEncodedDepth(env *framework.Env) bool {
+	return version.Compare(env.ServerVersion().GoVersion, "go1.27") >= 0
 }
 
 func emptyObjects(count int) string { return "[" + strings.Repeat("{},", count-1) + "{}]" }
@@ -125,7 +132,7 @@ func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
 
 	env.Delete(deep)
 	env.Eventually("the deletion to be observed", env.HasField(own, "[]", "status", "value"))
-	if after := watches(); after != before {
+	if after := watches(); after != before && !limitsEncodedDepth(env) {
 		t.Errorf("the operator started %d more watches, want none", after-before)
 	}
 }
@@ -162,11 +169,15 @@ func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
 		observed()
 	}
 	observed()
-	create("listed", 9999)
+	depths := []int{9996, 9999}
+	if limitsEncodedDepth(env) {
+		depths = depths[:1] // No client could list a deeper object as JSON.
+	}
+	create("listed", slices.Max(depths))
 	defer remove("listed")
 	for _, mode := range []string{"OnDemand", "Projected", "Full"} {
 		env.MergePatch(policy, `{"spec":{"store":%q}}`, mode)
-		for _, depth := range []int{9996, 9999} {
+		for _, depth := range depths {
 			create(strings.ToLower(mode)+strconv.Itoa(depth), depth)
 			remove(names[1])
 			names = names[:1]

@@ -177,7 +177,7 @@ const (
 	// treats shorter watches as errors, and the delay prevents a hot retry loop.
 	minWatchDuration = time.Second
 	// maxEmptyWatches is how many consecutive watches may fail without an event before the
-	// reflector receives the error. Its relist then skips any event that cannot be decoded.
+	// reflector receives the error. Its relist then skips any event that cannot be encoded or decoded.
 	maxEmptyWatches = 6
 	// initialEventTimeout is how long a streaming list may take for its next initial event or its closing
 	// bookmark. An aggregated API or a proxy may never send that bookmark.
@@ -212,7 +212,11 @@ func (w *retryWatcher) Stop() {
 }
 
 var (
-	errShortWatch     = errors.New("the API server ended the watch immediately")
+	// errShortWatch has a status, so that it reaches the reflector after maxEmptyWatches. An API server ends
+	// every watch at an event that it cannot encode, as Kubernetes 1.38 does for a very deep custom resource.
+	errShortWatch = &apierrors.StatusError{ErrStatus: metav1.Status{
+		Status: metav1.StatusFailure, Code: http.StatusInternalServerError, Message: "the API server ended the watch immediately",
+	}}
 	errIncompleteList = errors.New("the API server did not complete the streaming list")
 )
 

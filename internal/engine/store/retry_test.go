@@ -308,6 +308,22 @@ func TestUndecodableEventCausesRelist(t *testing.T) {
 	waitFor(t, "another list", relisted)
 }
 
+// The API server ends each watch, without an error, at an event that it cannot encode.
+func TestUnencodableEventCausesRelist(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		relisted := make(chan struct{})
+		s := &scriptedServer{watch: always(http.StatusOK, ""), stream: always(http.StatusBadRequest, "")}
+		s.list = func(string) (int, string) {
+			if s.lists.Load() == 2 {
+				close(relisted)
+			}
+			return http.StatusOK, emptyList
+		}
+		start(t, s)
+		waitFor(t, "another list", relisted)
+	})
+}
+
 // After an etcd restore, the API server may never reach the last observed resource version.
 func TestResourceVersionTooLargeCausesRelist(t *testing.T) {
 	t.Parallel()
