@@ -296,8 +296,9 @@ ci-engine: controlplane
 ci-integration: build controlplane
 	$(call run-real-tests,./test/integration,$(CI_TAGS) $(call skip-main,test/integration))
 
+# Go starts the packages in this order, and the first two take the longest.
 ci-e2e: build controlplane
-	$(call run-real-tests,./test/e2e/... ./test/integration/format1 ./hack/image,$(CI_TAGS) $(call skip-main,test/e2e))
+	$(call run-real-tests,./test/e2e/install ./test/e2e/plugin ./test/e2e/... ./test/integration/format1 ./hack/image,$(CI_TAGS) $(call skip-main,test/e2e))
 
 ci-real-scenarios: controlplane
 	SERVER=real ONLY_LABELS=real $(call run-real-tests,./test/sim/safety ./test/sim/scenarios)

@@ -36,14 +36,15 @@ func TestProtectionPolicyAdmission(t *testing.T) {
 		t.Errorf("got %q, want no warning or error", output)
 	}
 
+	// Kubernetes 1.38 words the violations of a minimum size differently.
 	for _, tc := range []struct{ spec, want string }{
 		{`protect: [{kinds: [{group: apps, kind: deployment}]}]`, `write "kind: Deployment"`},
 		{``, "must have a rule in protect or exempt"},
-		{`exempt: [{}]`, "should have at least 1 properties"},
-		{`exempt: [{kinds: []}]`, "should have at least 1 items"},
-		{`exempt: [{namespaces: []}]`, "should have at least 1 items"},
-		{`exempt: [{namespaces: [""]}]`, "spec.exempt[0].namespaces[0]: Invalid value"},
-		{`exempt: [{resourceName: ""}]`, "spec.exempt[0].resourceName: Invalid value"},
+		{`exempt: [{}]`, "have at least 1 "},
+		{`exempt: [{kinds: []}]`, "have at least 1 item"},
+		{`exempt: [{namespaces: []}]`, "have at least 1 item"},
+		{`exempt: [{namespaces: [""]}]`, "spec.exempt[0].namespaces[0]: "},
+		{`exempt: [{resourceName: ""}]`, "spec.exempt[0].resourceName: "},
 		{`exempt: [{selector: {matchLabels: {}}}]`, "must have a label or an expression"},
 		{`exempt: [{managedResources: false}]`, "must be true or omitted"},
 		{`protect: [{kinds: [{kind: Disk}]}]`, "spec.protect[0].kinds[0].group: Required value"},

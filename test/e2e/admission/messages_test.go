@@ -24,12 +24,19 @@ import (
 
 var update = flag.Bool("update", false, "update the golden files in testdata")
 
-// rejectedValue matches the value in an error that the API server itself words. For a CEL rule,
-// Kubernetes 1.34 prints the value's type, and 1.37 the value or nothing.
-var rejectedValue = regexp.MustCompile(`^(The \w+ "\S+" is invalid: \S+: Invalid value: )"[^"]*": `)
-
-// rejectedRule matches a CEL rule in an error of the API server, which Kubernetes 1.30 prints as a Go value, and 1.34 as JSON.
-var rejectedRule = regexp.MustCompile(`(\.rule: Invalid value: ).*?: (compilation failed)`)
+// serverWordings rewrite the parts of the API server's own errors that differ between its versions.
+var serverWordings = []struct {
+	pattern     *regexp.Regexp
+	replacement string
+}{
+	// For a CEL rule, Kubernetes 1.34 prints the value's type, and 1.37 the value or nothing.
+	{regexp.MustCompile(`^(The \w+ "\S+" is invalid: \S+: Invalid value: )"[^"]*": `), "$1"},
+	// Kubernetes 1.30 prints a CEL rule as a Go value, and 1.34 as JSON. 1.38 names no container.
+	{regexp.MustCompile(`(\.rule: Invalid value: ).*?: (compilation failed)`), "$1$2"},
+	{regexp.MustCompile(` \(in container ''\)`), ""},
+	// This is the wording before Kubernetes 1.38.
+	{regexp.MustCompile(`Invalid value: \S+ in body should be at least 1 chars long`), "Too short: must be at least 1 character"},
+}
 
 // Each manifest in testdata is applied as a dry run, and kubectl's output is compared with the .txt
 // file of the same name. --validate=false saves kubectl from parsing OpenAPI documents, and
@@ -48,8 +55,10 @@ func TestValidationMessages(t *testing.T) {
 		t.Run(strings.TrimSuffix(strings.TrimPrefix(manifest, "testdata/"), ".yaml"), func(t *testing.T) {
 			expectGolden(t, strings.TrimSuffix(manifest, ".yaml")+".txt", func() string {
 				output, _ := cluster.Plane.KubectlCombinedOutput(t.Context(), "apply", "--server-side", "--dry-run=server", "--validate=false", "-f", manifest)
-				output = rejectedRule.ReplaceAllString(output, "$1$2")
-				return rejectedValue.ReplaceAllString(output, "$1")
+				for _, w := range serverWordings {
+					output = w.pattern.ReplaceAllString(output, w.replacement)
+				}
+				return output
 			})
 		})
 	}
