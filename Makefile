@@ -251,6 +251,8 @@ ARGS     = $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
 UNIT    := ./api/... ./cmd/... ./config/... ./controllers/... ./docs ./examples/... ./hack/... ./internal/... ./webhooks/...
 HARNESS := ./test/framework/... ./test/bench/...
 CI_TAGS := -tags integration,ci
+
+SCENARIOS := ./test/sim/dependencies ./test/sim/differential ./test/sim/scenarios
 ci-integration ci-e2e test-all: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
 # $(call gotestsum,OPTIONS,ARGUMENTS) leaves the results for the report of .ci/run: in TARGET.failed.json
@@ -273,13 +275,13 @@ RACE_FLAG = $(if $(RACE),-race)
 .PHONY: test test-unit test-scenarios test-main
 test: test-unit test-scenarios test-main ## Run the unit tests, the quick simulated scenarios and the main integration tests.
 
-test-unit: controlplane
+test-unit: controlplane ## Part of make test: the unit tests.
 	$(RACE_ENV) SKIP_LABELS=$(if $(RACE),,long) $(call run-tests,$(UNIT) $(HARNESS),$(RACE_FLAG))
 
-test-scenarios:
-	$(RACE_ENV) SKIP_LABELS=long $(call run-tests,$(addprefix ./test/sim/,dependencies differential scenarios scheduling),-count 1 -short $(RACE_FLAG))
+test-scenarios: ## Part of make test: the quick simulated scenarios.
+	$(RACE_ENV) SKIP_LABELS=long $(call run-tests,$(SCENARIOS) ./test/sim/scheduling,-count 1 -short $(RACE_FLAG))
 
-test-main: controlplane
+test-main: controlplane ## Part of make test: the main integration tests.
 	$(call run-real-tests,./test/integration ./test/e2e/operator,-tags integration)
 
 CI_TARGETS := ci-chart ci-engine ci-integration ci-e2e ci-real-scenarios ci-long-scenarios ci-safety ci-scheduling
@@ -287,30 +289,30 @@ CI_TARGETS := ci-chart ci-engine ci-integration ci-e2e ci-real-scenarios ci-long
 .PHONY: test-ci $(CI_TARGETS)
 test-ci: $(CI_TARGETS) ## Run the tests that .ci/run adds to make test. Needs a C compiler.
 
-ci-chart: controlplane
+ci-chart: controlplane ## Part of make test-ci: the Helm chart.
 	cd charts/test && $(call run-tests,./...,-count 1)
 
-ci-engine: controlplane
+ci-engine: controlplane ## Part of make test-ci: the watch engine, with the race detector.
 	CGO_ENABLED=1 $(call run-tests,./test/integration/engine,-race -count 1 $(CI_TAGS))
 
-ci-integration: build controlplane
+ci-integration: build controlplane ## Part of make test-ci: the other integration tests.
 	$(call run-real-tests,./test/integration,$(CI_TAGS) $(call skip-main,test/integration))
 
 # Go starts the packages in this order, and the first two take the longest.
-ci-e2e: build controlplane
+ci-e2e: build controlplane ## Part of make test-ci: the end-to-end tests, the stored formats and the image builder.
 	$(call run-real-tests,./test/e2e/install ./test/e2e/plugin ./test/e2e/... ./test/integration/format1 ./hack/image,$(CI_TAGS) $(call skip-main,test/e2e))
 
-ci-real-scenarios: controlplane
+ci-real-scenarios: controlplane ## Part of make test-ci: scenarios on a real server.
 	SERVER=real ONLY_LABELS=real $(call run-real-tests,./test/sim/safety ./test/sim/scenarios)
 
 # .ci/run gives these three only the CPU time that the other targets leave.
-ci-long-scenarios:
-	ONLY_LABELS=long $(call run-tests,./test/sim/scenarios,-count 1 -timeout 80m)
+ci-long-scenarios: ## Part of make test-ci: the long simulated scenarios.
+	ONLY_LABELS=long SKIP_LABELS=largest $(call run-tests,$(SCENARIOS),-count 1 -timeout 80m)
 
-ci-safety:
+ci-safety: ## Part of make test-ci: the safety property.
 	$(call run-tests,./test/sim/safety,-count 1 -timeout 80m)
 
-ci-scheduling:
+ci-scheduling: ## Part of make test-ci: the long simulations of scheduling.
 	SEEDS=1 ONLY_LABELS=long SKIP_LABELS=largest $(call run-tests,./test/sim/scheduling,-count 1 -timeout 80m)
 
 .PHONY: test-all

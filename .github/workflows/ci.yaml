@@ -33,7 +33,8 @@ jobs:
         persist-credentials: false
     - uses: actions/setup-go@40f1582b2485089dde7abd97c1529aa768e1baff # v5.6.0
       with:
-        go-version-file: go.mod
+        go-version: 1.27.x
+        check-latest: true
         cache: false
     # Each job compiles different packages, so it needs its own cache.
     - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0

@@ -30,7 +30,8 @@ jobs:
         persist-credentials: false
     - uses: actions/setup-go@40f1582b2485089dde7abd97c1529aa768e1baff # v5.6.0
       with:
-        go-version-file: go.mod
+        go-version: 1.27.x
+        check-latest: true
         cache-dependency-path: "**/go.sum"
     - run: ${{ matrix.run }}
     - name: Keep the logs of failed scenarios and the failing fuzz inputs
