@@ -63,23 +63,29 @@ func (env *Env) WaitDeletionAllowed(obj client.Object, options ...client.DeleteO
 	}))
 }
 
-// DeleteNamespace deletes a namespace without a confirmation. It retries while admission cannot read a
-// kind, which a parallel test may be changing.
+// DeleteChecked returns the answer of admission to a deletion. It retries while no operator responds, or
+// while admission cannot read a kind, which a parallel test may be changing.
+func (env *Env) DeleteChecked(obj client.Object, options ...client.DeleteOption) (err error) {
+	env.T.Helper()
+	env.Eventually("a check of the deletion of "+obj.GetName(), func() (bool, string) {
+		err = env.Client.Delete(env.T.Context(), obj, options...)
+		message := fmt.Sprint(err)
+		return !IsUnchecked(err) && !strings.Contains(message, "failed calling webhook"), message
+	})
+	return err
+}
+
+// DeleteNamespace deletes a namespace without a confirmation.
 func (env *Env) DeleteNamespace(name string) {
 	env.T.Helper()
-	var err error
-	env.Eventually("a check of namespace "+name, func() (bool, string) {
-		err = env.Client.Delete(env.T.Context(), &corev1.Namespace{Name: name})
-		return !IsUnchecked(err), fmt.Sprint(err)
-	})
-	env.Must(err)
+	env.Must(env.DeleteChecked(&corev1.Namespace{Name: name}))
 }
 
 // ExpectDeletionDenied calls WaitDeletionDenied, and then sends the deletion, which must be denied too.
 func (env *Env) ExpectDeletionDenied(obj client.Object, options ...client.DeleteOption) (message string) {
 	env.T.Helper()
 	message = env.WaitDeletionDenied(obj, options...)
-	if err := env.Client.Delete(env.T.Context(), obj, options...); !NeedsConfirmation(err) {
+	if err := env.DeleteChecked(obj, options...); !NeedsConfirmation(err) {
 		env.T.Fatalf("deleting %s: got the error %v, want a denial", obj.GetName(), err)
 	}
 	return message

@@ -148,7 +148,7 @@ func (m *model) deleteSlot(s *slot) {
 	m.WaitCondition(owner, commonv1.TypeSynced, "False", commonv1.ReasonReconcilePaused)
 	m.confirmIfProtected(target)
 	m.consentTo(doomed)
-	m.Must(m.Client.Delete(m.T.Context(), target, m.propagation()))
+	m.Must(m.DeleteChecked(target, m.propagation()))
 	m.awaitDeleted(doomed)
 	m.MergePatch(owner.DeepCopy(), `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
 }
@@ -171,6 +171,6 @@ func (m *model) deleteWithAll(target client.Object) {
 	m.expectDenied(target)
 	m.ConfirmDeletion(target)
 	m.consentTo(m.seen.objects)
-	m.Must(m.Client.Delete(m.T.Context(), target))
+	m.Must(m.DeleteChecked(target))
 	m.awaitNoObjects()
 }

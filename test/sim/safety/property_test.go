@@ -70,7 +70,7 @@ var operations = []operation{
 	{"label-only revision", 2, nil, (*model).relabel},
 	{"upgrade and rollback", 2, nil, (*model).upgrade},
 	{"missing source Secret", 2, nil, (*model).loseSecret},
-	{"XRD deletion", 1, nil, (*model).deleteDefinition},
+	{"XRD deletion", 1, func(m *model) bool { return !m.Cluster.IsSimulated() }, (*model).deleteDefinition},
 }
 
 // openings are operations that need a Bucket without sharers, and check their own outcome. Consecutive
@@ -144,7 +144,8 @@ var preludes = [defaultSeeds]operation{
 //   - Any other database is destroyed, and a Secret that no database needs is deleted.
 //
 // On a simulated cluster, each step also has random faults, and the operator must come to rest. Only a
-// real cluster has the package. Fewer seeds run there, and share the restarts of its operator. SEEDS sets their number.
+// real cluster has the package, and the kubectl that recovers a deleted XRD. Fewer seeds run there, and share
+// the restarts of its operator. SEEDS sets their number.
 func TestDataIsLostOnlyWithConsent(t *testing.T) {
 	label.Mark(t, label.Real)
 	t.Parallel()

@@ -41,7 +41,7 @@ func (m *model) plainReader() *slot { return pick(m, m.readers(pick(m, m.plainLe
 func (m *model) deleteUsed() {
 	before := m.seen
 	usage, used := m.addUsage(m.plainReader())
-	if message := fmt.Sprint(m.Client.Delete(m.T.Context(), used, m.propagation())); !strings.Contains(message, inUse) {
+	if message := fmt.Sprint(m.DeleteChecked(used, m.propagation())); !strings.Contains(message, inUse) {
 		m.T.Fatalf("deleting %s returned %s", used.GetName(), message)
 	}
 	m.Delete(usage)
