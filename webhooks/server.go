@@ -57,12 +57,11 @@ func (s *server) Register(path string, hook http.Handler) {
 
 // Start implements manager.Runnable.
 func (s *server) Start(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(logr.NewContext(ctx, s.log))
 	var renewing sync.WaitGroup
 	defer renewing.Wait()
 	defer cancel()
 	renewing.Go(func() { s.certificates.Run(ctx) })
-	ctx = logr.NewContext(ctx, s.log)
 	port, err := listen.Open(ctx, listen.Config{Name: "webhooks", Address: s.address, Handler: s.handler(), TLS: s.tls, Limits: listen.Default(), Listen: s.listen})
 	if err != nil {
 		return fmt.Errorf("cannot serve webhooks: %w", err)
