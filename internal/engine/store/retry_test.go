@@ -294,34 +294,26 @@ func TestWatchesExcludesServerErrors(t *testing.T) {
 	}
 }
 
-func TestUndecodableEventCausesRelist(t *testing.T) {
-	t.Parallel()
-	relisted := make(chan struct{})
-	s := &scriptedServer{watch: always(http.StatusOK, kindless), stream: always(http.StatusBadRequest, "")}
-	s.list = func(string) (int, string) {
-		if s.lists.Load() == 2 {
-			close(relisted)
-		}
-		return http.StatusOK, emptyList
+func TestUnreadableEventCausesRelist(t *testing.T) {
+	for name, events := range map[string]string{
+		"Undecodable": kindless,
+		"Unencodable": "", // The API server ends each watch at that event, without an error.
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				relisted := make(chan struct{})
+				s := &scriptedServer{watch: always(http.StatusOK, events), stream: always(http.StatusBadRequest, "")}
+				s.list = func(string) (int, string) {
+					if s.lists.Load() == 2 {
+						close(relisted)
+					}
+					return http.StatusOK, emptyList
+				}
+				start(t, s)
+				waitFor(t, "another list", relisted)
+			})
+		})
 	}
-	start(t, s)
-	waitFor(t, "another list", relisted)
-}
-
-// The API server ends each watch, without an error, at an event that it cannot encode.
-func TestUnencodableEventCausesRelist(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		relisted := make(chan struct{})
-		s := &scriptedServer{watch: always(http.StatusOK, ""), stream: always(http.StatusBadRequest, "")}
-		s.list = func(string) (int, string) {
-			if s.lists.Load() == 2 {
-				close(relisted)
-			}
-			return http.StatusOK, emptyList
-		}
-		start(t, s)
-		waitFor(t, "another list", relisted)
-	})
 }
 
 // After an etcd restore, the API server may never reach the last observed resource version.
