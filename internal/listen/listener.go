@@ -18,7 +18,7 @@ type ticket struct {
 
 	// The listener's lock guards these fields.
 	seatedAt       time.Time
-	stallTimeout   time.Duration
+	hasBegunHeader bool
 	isOpen, isKept bool
 }
 
@@ -37,7 +37,7 @@ type listener struct {
 	mu             sync.Mutex // guards the fields below
 	queued, seated []*ticket  // oldest first
 	open, kept     int        // open includes the seated and the kept connections
-	lastArrival    time.Time  // of a seated connection's request
+	lastVacancy    time.Time  // when a connection last found a free seat
 }
 
 func newListener(socket net.Listener, limits Limits, wrap func(*ticket) net.Conn) *listener {
@@ -76,7 +76,7 @@ func (l *listener) receive() {
 			}
 		}
 		source, _, _ := net.SplitHostPort(socket.RemoteAddr().String())
-		if dropped := l.enqueue(&ticket{listener: l, socket: socket, source: source, stallTimeout: stallTimeout}); dropped != nil {
+		if dropped := l.enqueue(&ticket{listener: l, socket: socket, source: source}); dropped != nil {
 			_ = dropped.socket.Close()
 		}
 	}
@@ -128,10 +128,11 @@ func (l *listener) seat() (next, evicted *ticket, wait time.Duration) {
 	if len(l.queued) == 0 || l.open >= maxOpen {
 		return nil, nil, 0
 	}
-	if len(l.seated) >= l.limits.seats {
+	if len(l.seated) < l.limits.seats {
+		l.lastVacancy = time.Now()
+	} else {
 		evicted = oldestOfLargestSource(l.seated)
-		// While requests arrive, seats become free anyway, and a slow client may only be part of a burst.
-		if wait = evicted.stallTimeout - min(time.Since(evicted.seatedAt), time.Since(l.lastArrival)); wait > 0 {
+		if wait = l.untilStalled(evicted); wait > 0 {
 			return nil, nil, wait
 		}
 		remove(&l.seated, evicted)
@@ -145,13 +146,28 @@ func (l *listener) seat() (next, evicted *ticket, wait time.Duration) {
 	return next, evicted, 0
 }
 
+// untilStalled returns how much longer the ticket may keep a seat that another needs. While seats become free anyway,
+// a slow client may only be part of a burst. It requires l.mu.
+func (l *listener) untilStalled(t *ticket) time.Duration {
+	paused := time.Since(l.lastVacancy)
+	stalled := min(time.Since(t.seatedAt), paused)
+	switch {
+	case t.hasBegunHeader:
+		return headerStallTimeout - stalled
+	case slices.ContainsFunc(l.queued, func(waiting *ticket) bool { return waiting.source != t.source }):
+		return stallTimeout - stalled
+	default:
+		return max(stallTimeout-stalled, pauseTimeout-paused)
+	}
+}
+
 // hurry shortens the time for which the ticket may keep its seat.
 func (t *ticket) hurry() {
 	l := t.listener
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if t.stallTimeout != headerStallTimeout {
-		t.stallTimeout = headerStallTimeout
+	if !t.hasBegunHeader {
+		t.hasBegunHeader = true
 		l.notify()
 	}
 }
@@ -163,7 +179,6 @@ func (t *ticket) arrive() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if remove(&l.seated, t) {
-		l.lastArrival = time.Now()
 		l.notify()
 	}
 	if t.isOpen && !t.isKept && l.kept < l.limits.kept {

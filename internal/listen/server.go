@@ -55,7 +55,11 @@ const (
 	stallTimeout = 500 * time.Millisecond
 	// headerStallTimeout replaces stallTimeout once a part of the header has arrived, because clients send it at once.
 	headerStallTimeout = stallTimeout / 5
-	headerTimeout      = 10 * time.Second
+	// pauseTimeout is how long no seat may become free before an eviction, if no other source waits. An overloaded API
+	// server pauses on all its connections at once, and closing one fails a deletion. The timeout is shorter than that
+	// of validation, because the API server also keeps connections that it has not needed.
+	pauseTimeout  = 2 * time.Second
+	headerTimeout = 10 * time.Second
 	// readTimeout equals kube-apiserver's timeout of a request.
 	readTimeout = time.Minute
 	// shutdownTimeout is short, because the Lease is released only after the servers have stopped.

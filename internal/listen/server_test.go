@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	pod, kubelet = "10.0.0.1", "10.0.0.2"
+	pod, kubelet, apiServer = "10.0.0.1", "10.0.0.2", "10.0.0.3"
 
 	get        = "GET / HTTP/1.1\r\nHost: a\r\n\r\n"
 	unfinished = "GET / HTTP/1.1\r\nHost: a\r\n"
@@ -226,6 +226,48 @@ func TestSlowBurstLosesNoRequest(t *testing.T) {
 		burst.Wait()
 		if n := len(slices.DeleteFunc(kept, func(isKept bool) bool { return !isKept })); n != Default().kept {
 			p.t.Errorf("%d connections were kept alive, want %d", n, Default().kept)
+		}
+	})
+}
+
+// An overloaded API server opens many connections at once, and can then use none of them for a while.
+func TestPausedBurstLosesNoRequest(t *testing.T) {
+	serve(t, Config{Limits: Default()}, func(p *port) {
+		var burst sync.WaitGroup
+		for i := range 200 {
+			c := p.dial(apiServer)
+			burst.Go(func() {
+				<-time.After(1900 * time.Millisecond)
+				if status, _ := p.send(c, get); status != http.StatusOK {
+					p.t.Errorf("request %d got status %d", i, status)
+				}
+			})
+		}
+		burst.Wait()
+	})
+}
+
+// A Go client keeps the connections that it has opened for a burst and then not needed, separately for each webhook.
+func TestUnusedConnectionsDoNotLockOutTheirOwnClient(t *testing.T) {
+	const idlePerWebhook = 25
+	serve(t, Config{Limits: Default()}, func(p *port) {
+		p.stall(2*idlePerWebhook, apiServer, "")
+		c := p.dial(apiServer)
+		_ = c.SetDeadline(time.Now().Add(3 * time.Second)) // The timeout of validation.
+		if status, _ := p.send(c, get); status != http.StatusOK {
+			p.t.Errorf("got status %d", status)
+		}
+	})
+}
+
+func TestFloodGetsNoPauseWhileAnotherClientWaits(t *testing.T) {
+	serve(t, Config{Limits: Default()}, func(p *port) {
+		p.stall(300, pod, "")
+		p.stall(Default().seats/2, apiServer, "")
+		c := p.dial(apiServer)
+		_ = c.SetDeadline(time.Now().Add(time.Second + time.Millisecond))
+		if status, _ := p.send(c, get); status != http.StatusOK {
+			p.t.Errorf("got status %d", status)
 		}
 	})
 }

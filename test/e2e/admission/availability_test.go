@@ -87,8 +87,9 @@ func TestUnsyncedStandbyAllowsCompositionEdits(t *testing.T) {
 func TestBurstOfDeletionsReachesAWebhookThatFailsClosed(t *testing.T) {
 	op := startOperator(t)
 	op.waitForWebhooks()
-	create(t, namespace("burst"))
-	labeled := configMap("burst", "labeled")
+	ns := &corev1.Namespace{GenerateName: "burst-"}
+	create(t, ns)
+	labeled := configMap(ns.Name, "labeled")
 	labeled.Labels = map[string]string{v1beta1.LabelInUse: "true"}
 	create(t, labeled)
 	cfg := cluster.Plane.AdminConfig()
