@@ -49,7 +49,6 @@ func orphaningStack(env holdtest.Access) map[string]any {
 }
 
 func TestOrphanedDatabaseKeepsItsPasswordsWhenItsXRIsDeleted(t *testing.T) {
-	label.Mark(t, label.Long)
 	t.Parallel()
 	for _, policy := range []v1.DeletionPolicy{"", v1.DeletionForeground, v1.DeletionPipeline} {
 		for _, propagation := range propagations {
@@ -288,7 +287,6 @@ func TestObjectOrphansTheSecretOfAnOrphanedDatabase(t *testing.T) {
 }
 
 func TestDeletionLeavesNoSecretUnlessItsDatabaseNeedsIt(t *testing.T) {
-	label.Mark(t, label.Long)
 	t.Parallel()
 	setPolicies := func(env holdtest.Access, x *unstructured.Unstructured, policy string) {
 		resources := orphaningStack(env)

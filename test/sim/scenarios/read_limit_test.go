@@ -94,7 +94,6 @@ func setObjectLimit(env *framework.Env, bytes int64) {
 }
 
 func TestXRThatListsTooMuchIsRefusedUntilItFits(t *testing.T) {
-	label.Mark(t, label.Long)
 	for name, tc := range map[string]struct {
 		limit  int64
 		remedy func(*framework.Env, []*unstructured.Unstructured)

@@ -149,7 +149,6 @@ func TestTeamsUseOneNameForDifferentBuckets(t *testing.T) {
 }
 
 func TestDeletingOneOfAnExistingPairKeepsTheBucket(t *testing.T) {
-	label.Mark(t, label.Long)
 	t.Parallel()
 	withPropagation := func(policy metav1.DeletionPropagation) func(holdtest.Access, *unstructured.Unstructured) {
 		return func(b holdtest.Access, x *unstructured.Unstructured) {

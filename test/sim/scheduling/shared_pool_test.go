@@ -53,7 +53,6 @@ func confineApps(next functions.Handler) functions.Handler {
 }
 
 func TestXRsOfTwoXRDsDoNotOverbookTheirPool(t *testing.T) {
-	label.Mark(t, label.Long)
 	for name, wrap := range map[string]func(functions.Handler) functions.Handler{"SameSelector": slowly, "OneSelectsInItsNamespace": confineApps} {
 		t.Run(name, func(t *testing.T) {
 			framework.ExclusiveScenario(t, func(t *testing.T) {

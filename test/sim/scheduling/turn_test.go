@@ -23,7 +23,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
-	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -207,7 +206,6 @@ func TestPlacementsAreExactWhileTheWatchOfReplicasIsFrozen(t *testing.T) {
 
 // A lean scheduler takes no turn to keep a placement that it observes.
 func TestReplicaDeletedDuringARunDoesNotRegainItsPlace(t *testing.T) {
-	label.Mark(t, label.Long)
 	for name, tc := range map[string]struct{ updated, frozen bool }{
 		"AfterRestart":       {},
 		"Updated":            {updated: true},
