@@ -23,7 +23,7 @@ type ticket struct {
 }
 
 // A listener shares its queue and its seats evenly between source addresses, so a flood from a pod delays the kubelet
-// and the API server by at most stallTimeout. It is safe for concurrent use.
+// and the API server by at most stallTimeout, unless they hold half of the seats themselves. It is safe for concurrent use.
 type listener struct {
 	net.Listener
 
