@@ -22,7 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -51,7 +51,7 @@ func keptWebhook(e endpoint) admissionv1.ValidatingWebhook {
 	return w
 }
 
-// keptHandler applies identity.KeepPatch instead of letting Kubernetes delete a labeled object. The next
+// keptHandler applies protection.KeepPatch instead of letting Kubernetes delete a labeled object. The next
 // attempt then finds a Secret without an owner, or a managed resource that orphans.
 type keptHandler struct {
 	client   dynamic.Interface
@@ -69,12 +69,12 @@ func (h *keptHandler) Handle(ctx context.Context, req admission.Request) admissi
 	objects := h.client.Resource(schema.GroupVersionResource(req.Resource)).Namespace(old.Namespace)
 	obj, err := objects.Get(ctx, old.Name, metav1.GetOptions{})
 	if err == nil && obj.GetUID() == old.UID {
-		patch := identity.KeepPatch(obj)
-		if patch == nil && xr.KeptFor(obj) != "" {
+		isKept := protection.IsKept(obj)
+		if !isKept && xr.KeptFor(obj) != "" {
 			return admission.Allowed("")
 		}
-		if patch != nil && !ptr.Deref(req.DryRun, false) {
-			err = h.keep(ctx, objects, obj, patch)
+		if isKept && !ptr.Deref(req.DryRun, false) {
+			err = h.keep(ctx, objects, obj)
 		}
 	}
 	if client.IgnoreNotFound(err) != nil {
@@ -84,11 +84,12 @@ func (h *keptHandler) Handle(ctx context.Context, req admission.Request) admissi
 		"%s %q is kept, because it may have a password or data that must outlast its owner: delete it with kubectl if it does not", req.Kind.Kind, old.Name))
 }
 
-func (h *keptHandler) keep(ctx context.Context, objects dynamic.ResourceInterface, obj *unstructured.Unstructured, patch map[string]any) error {
+func (h *keptHandler) keep(ctx context.Context, objects dynamic.ResourceInterface, obj *unstructured.Unstructured) error {
 	// A Pipeline teardown may still need the object, and keeps it itself.
 	if holder, err := h.teardown.holder(ctx, obj); holder != nil || err != nil {
 		return err
 	}
+	patch := protection.KeepPatch(obj)
 	if err := unstructured.SetNestedField(patch, obj.GetResourceVersion(), "metadata", "resourceVersion"); err != nil {
 		return err
 	}

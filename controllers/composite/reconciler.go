@@ -295,7 +295,7 @@ func hasSettled(x xr.XR) bool {
 // writesOf returns the objects that a reconcile has changed, for the circuit breaker.
 func writesOf(request *composer.Request) []dependency.Write {
 	x := &request.Client.XR
-	wrote := request.Values.Results.Wrote
+	wrote := request.Wrote()
 	if !x.Written {
 		return wrote
 	}

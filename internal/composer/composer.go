@@ -13,7 +13,7 @@
 // No stage calls another. They exchange the values of package model, and reach the cluster through package
 // cluster. The driver repeats observe, run and plan if the pipeline lacked one of the XR's objects, and to verify a
 // plan before anything irreversible (verify.go). It executes a plan that allocates only during the XR's turn (turn.go).
-// See docs/development/architecture.md.
+// Before the pipeline, it sets the marks that admission reads (marks.go). See docs/development/architecture.md.
 package composer
 
 import (
@@ -36,7 +36,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/composer/observe"
 	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -104,6 +103,7 @@ type Request struct {
 
 	// checked holds the inputs whose caches have caught up in this reconcile.
 	checked sets.Set[dependency.Input]
+	marking marking
 }
 
 func (r *Request) begin(now time.Time) {
@@ -158,13 +158,18 @@ func (c *Composer) recordAndTrack(ctx context.Context, r *Request, failure error
 		r.Partial = true
 		return failure
 	}
+	if last := r.marking.last; last != nil {
+		v.Observed.Related = append(v.Observed.Related, last.Related...)
+	}
 	r.Engine.Track(slices.Concat(v.Plan.Dependencies, v.Related()), v.Required())
 	return nil
 }
 
-func (c *Composer) reportInput(ctx context.Context, r *Request, failure error) report.Input {
-	data, hasRead := observe.ProtectedData(ctx, r.Client, &r.Values)
-	r.Partial = r.Partial || hasRead
+func (c *Composer) reportInput(r *Request, failure error) report.Input {
+	data := r.marking.data
+	if r.marking.last == nil {
+		data = r.Client.XR.Latest.Records().ProtectedData
+	}
 	return report.Input{
 		Values: &r.Values, Failure: failure, Unreadable: r.Unreadable != nil, Responsive: r.Responsive, ProtectedData: data, Now: c.Clock.Now(),
 	}
@@ -177,10 +182,11 @@ func (c *Composer) pause(ctx context.Context, r *Request) report.Outcome {
 		return report.Conclude(report.ResultPaused, err)
 	}
 	// Users pause an XR before they set its resources to orphan.
-	if _, err := labelKept(ctx, r); err != nil && !apierror.IsWatchStarting(err) {
-		log.FromContext(ctx).Info("Cannot label the Secrets of orphaning resources", "error", err.Error())
+	r.Partial = true
+	if err := markAfter(ctx, r, nil); err != nil {
+		log.FromContext(ctx).Info("Cannot mark the resources of a paused XR", "error", err.Error())
 	}
-	return c.Reporter.Paused(ctx, r.Client, c.reportInput(ctx, r, nil), &r.Memory.Report)
+	return c.Reporter.Paused(ctx, r.Client, c.reportInput(r, nil), &r.Memory.Report)
 }
 
 // report writes the status and the events of a reconcile that has ended with the failure, which may be nil.
@@ -199,5 +205,5 @@ func (c *Composer) report(ctx context.Context, r *Request, failure error) report
 	if failure != nil && !apierror.IsWatchStarting(failure) {
 		r.Engine.MarkTracked() // The XR reports its own failure, which must not affect Converged.
 	}
-	return c.Reporter.Status(ctx, r.Client, c.reportInput(ctx, r, failure), &r.Memory.Report)
+	return c.Reporter.Status(ctx, r.Client, c.reportInput(r, failure), &r.Memory.Report)
 }

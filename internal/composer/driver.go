@@ -4,6 +4,7 @@
 package composer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -35,8 +36,14 @@ func (c *Composer) Reconcile(ctx context.Context, r *Request) (o report.Outcome)
 	return o
 }
 
-// sync selects the XR's revision, stores the selection, and composes the XR.
-func (c *Composer) sync(ctx context.Context, r *Request) (err error) {
+// sync composes the XR, sets its marks whether or not that succeeds, and tracks its dependencies.
+func (c *Composer) sync(ctx context.Context, r *Request) error {
+	err := c.selectAndCompose(ctx, r)
+	return c.recordAndTrack(ctx, r, markAfter(ctx, r, err))
+}
+
+// selectAndCompose selects the XR's revision, stores the selection, and composes the XR.
+func (c *Composer) selectAndCompose(ctx context.Context, r *Request) (err error) {
 	if err := execute.Migrate(ctx, r.Client); err != nil { // It takes over Crossplane's fields.
 		return err
 	}
@@ -49,19 +56,13 @@ func (c *Composer) sync(ctx context.Context, r *Request) (err error) {
 		r.Values.Selection, err = model.Selection{XRD: r.Values.Selection.XRD, Unresolved: true}, nestingErr
 	}
 	// Even an unusable revision sets the deletion policy.
-	if policyErr := recordPolicy(ctx, r); policyErr != nil {
-		return keepTeardownLabels(ctx, r, policyErr)
-	}
-	if err != nil {
-		r.Partial = true
-		return labelKeptAfter(ctx, r, keepTeardownLabels(ctx, r, err))
+	if err := cmp.Or(recordPolicy(ctx, r), err); err != nil {
+		return withoutRevision(ctx, r, err)
 	}
 	if err := execute.Selection(ctx, r.Client, r.Values.Selection); err != nil {
 		return err
 	}
-	err = c.Compose(ctx, r)
-	err = labelKeptAfter(ctx, r, err)
-	return c.recordAndTrack(ctx, r, err)
+	return c.Compose(ctx, r)
 }
 
 // Compose runs the stages from observe to execute, for a reconcile or a preview. The XR must have r.Values.Selection.
@@ -79,26 +80,32 @@ func (c *Composer) Compose(ctx context.Context, r *Request) (err error) {
 			break
 		}
 	}
-	if err == nil {
-		if err := checkTurn(ctx, r); err != nil {
-			return err
-		}
-		err = labelKeptBeforePrune(ctx, r)
+	if err != nil {
+		return v.Desired.Pipeline.Secrets.Error(err)
 	}
-	if err == nil {
-		v.Results, err = execute.Plan(ctx, r.Client, c.Limiter, v)
+	if err := checkTurn(ctx, r); err != nil {
+		return err
 	}
-	err = syncTeardownLabels(ctx, r.Client, v, err)
+	// The plan has not seen the new marks. The events of those writes enqueue the XR.
+	postponed := r.marking.unsettled && len(v.Plan.Removals) > 0
+	if postponed {
+		v.Plan.Removals = nil
+	}
+	v.Results, err = execute.Plan(ctx, r.Client, c.Limiter, v)
+	v.Results.Postponed = v.Results.Postponed || postponed
 	return v.Desired.Pipeline.Secrets.Error(err)
 }
 
-// attempt observes, runs the pipeline and plans. It writes nothing.
+// attempt observes, marks, runs the pipeline and plans. It writes only the marks.
 func (c *Composer) attempt(ctx context.Context, r *Request) (err error) {
 	v := &r.Values
 	rediscovered := r.Values.Observed.Rediscovered
 	*v = model.Values{Selection: v.Selection, Job: v.Job}
 	if v.Observed, err = observe.Resources(ctx, r.Client, &v.Job, rediscovered); err != nil {
 		return err
+	}
+	if !r.marking.unsettled {
+		_ = mark(ctx, r, false) // markAfter tries again, and reports the error.
 	}
 	functions := cluster.Functions{Client: r.Client, Job: &v.Job}
 	if v.Observed.State, v.Desired, err = run.Pipeline(ctx, functions, v.Job.Revision, v.Observed.State); err != nil {

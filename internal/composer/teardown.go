@@ -10,12 +10,10 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/observe"
@@ -31,22 +29,21 @@ import (
 func (c *Composer) tearDown(ctx context.Context, r *Request) report.Outcome {
 	x := &r.Client.XR
 	ignoredBecause := ""
-	if x.Latest.HasFinalizer(v1.FinalizerComposite) && r.Memory.finalizedVersion != x.Latest.GetResourceVersion() {
-		if _, err := labelKept(ctx, r); err != nil {
-			r.Partial = true
-			return c.report(ctx, r, err)
-		}
-	}
-	if x.Latest.DeletionPolicy() != "" && r.Memory.finalizedVersion != x.Latest.GetResourceVersion() {
+	isFinalized := r.Memory.finalizedVersion == x.Latest.GetResourceVersion()
+	hasPolicy := x.Latest.DeletionPolicy() != ""
+	if hasPolicy && !isFinalized {
 		var err error
 		if ignoredBecause, err = c.followPolicy(ctx, r); err != nil || !r.Values.Plan.EndsTeardown {
 			return c.report(ctx, r, report.ExplainTeardown(x, &r.Values, err))
 		}
 	}
-	r.Engine.MarkTracked()
-	if err := deletePaused(ctx, r); err != nil {
-		return report.Conclude(report.ResultDeleting, err)
+	if (hasPolicy || x.Latest.HasFinalizer(v1.FinalizerComposite)) && !isFinalized {
+		r.Partial = true
+		if err := mark(ctx, r, true); err != nil {
+			return c.report(ctx, r, err)
+		}
 	}
+	r.Engine.MarkTracked()
 	if err := execute.Foreground(ctx, r.Client); err != nil {
 		return report.Conclude(report.ResultDeleting, client.IgnoreNotFound(err))
 	}
@@ -55,6 +52,12 @@ func (c *Composer) tearDown(ctx context.Context, r *Request) report.Outcome {
 
 func (c *Composer) followPolicy(ctx context.Context, r *Request) (ignoredBecause string, err error) {
 	teardown, ignoredBecause := plan.TeardownOf(new(r.Client.XR.Job()))
+	if teardown != plan.ByPipeline {
+		if err := mark(ctx, r, false); err != nil {
+			r.Partial = true
+			return "", err
+		}
+	}
 	switch {
 	case r.Unreadable != nil && r.Client.XR.Latest.EffectiveDeletionPolicy() != v1.DeletionBackground:
 		return "", r.Unreadable
@@ -99,14 +102,13 @@ func DeleteAll(ctx context.Context, r *Request) (err error) {
 	}
 	v.Plan = plan.DeleteAll(&v.Job, &v.Observed)
 	v.Results, err = execute.Removals(ctx, r.Client, v)
-	return syncTeardownLabels(ctx, r.Client, v, err)
+	return err
 }
 
-// release removes the guards. It is the way out of every stuck teardown, so a failure does not hold
-// the XR. The webhook ignores a label that remains.
+// release leaves the resources to the garbage collector. It is the way out of every stuck teardown, so a failure does
+// not hold the XR.
 func (c *Composer) release(ctx context.Context, r *Request) error {
 	v := r.withoutPipeline()
-	v.Job.Guarded = false
 	var readErr, err error
 	v.Observed, readErr = observe.Found(ctx, r.Client, &v.Job)
 	if errors.Is(readErr, model.ErrOrphaned) {
@@ -115,29 +117,12 @@ func (c *Composer) release(ctx context.Context, r *Request) error {
 	v.Plan = plan.Release(&v.Job, &v.Observed)
 	v.Results, err = execute.Removals(ctx, r.Client, v)
 	err = errors.Join(readErr, err)
-	if v.Results.InUse {
-		v.Plan.EndsTeardown = false
-	} else {
-		err = syncTeardownLabels(ctx, r.Client, v, err)
-	}
+	v.Plan.EndsTeardown = !v.Results.InUse
 	if err = c.recordAndTrack(ctx, r, err); err == nil || apierror.IsWatchStarting(err) || errors.Is(err, model.ErrYielded) {
 		return err
 	}
-	log.FromContext(ctx).Info("Cannot remove all teardown guards", "error", err.Error())
+	log.FromContext(ctx).Info("Cannot release all resources", "error", err.Error())
 	return nil
-}
-
-// deletePaused keeps the finalizer until no resource of the XR is paused by a hold.
-func deletePaused(ctx context.Context, r *Request) error {
-	v := &model.Values{Job: r.Client.XR.Job()}
-	if !v.Job.XR.HasFinalizer(v1.FinalizerComposite) || v.Job.XR.HasFinalizer(metav1.FinalizerOrphanDependents) {
-		return nil
-	}
-	r.Partial = true
-	paused, readErr := observe.Paused(ctx, r.Client, &v.Job)
-	v.Plan = plan.DeletePaused(&v.Job, paused)
-	_, err := execute.Removals(ctx, r.Client, v)
-	return errors.Join(readErr, err)
 }
 
 // finalize leaves the remaining resources to the garbage collector, which deletes them through their owner references.
@@ -156,7 +141,7 @@ func (c *Composer) finalize(ctx context.Context, r *Request, ignoredBecause stri
 	if !slices.ContainsFunc(x.GetFinalizers(), func(f string) bool { return f != v1.FinalizerComposite }) {
 		return report.Outcome{Result: report.ResultDeleting}
 	}
-	return c.Reporter.Terminating(ctx, r.Client, c.reportInput(ctx, r, nil))
+	return c.Reporter.Terminating(ctx, r.Client, c.reportInput(r, nil))
 }
 
 // withoutPipeline starts new values for the stages that need no revision.
@@ -180,30 +165,17 @@ func recordPolicy(ctx context.Context, r *Request) error {
 	return execute.DeletionPolicy(ctx, r.Client, policy)
 }
 
-// keepTeardownLabels keeps the teardown guards in line with the recorded policy while the XR has no usable revision. It
-// returns that failure, which is retried, unless the XR's resources were orphaned. The XR counts as settled, because
-// there are no dependencies to discover until a new revision enqueues it.
-func keepTeardownLabels(ctx context.Context, r *Request, failure error) (err error) {
+// withoutRevision ends the reconcile of an XR that has no usable revision. It returns that failure, which is retried,
+// unless the XR is being deleted and its resources were orphaned. The XR counts as settled, because there are no
+// dependencies to discover until a new revision enqueues it.
+func withoutRevision(ctx context.Context, r *Request, failure error) (err error) {
 	defer r.Engine.MarkTracked()
-	if r.Client.XR.DeletionPolicy() == "" || apierrors.IsConflict(failure) {
+	if !r.Client.XR.Latest.IsDeleting() || apierrors.IsConflict(failure) {
 		return failure
 	}
 	v := r.withoutPipeline()
-	v.Observed, err = observe.Found(ctx, r.Client, &v.Job)
-	r.Partial = true
-	if err = syncTeardownLabels(ctx, r.Client, v, err); errors.Is(err, model.ErrOrphaned) {
+	if v.Observed, err = observe.Found(ctx, r.Client, &v.Job); errors.Is(err, model.ErrOrphaned) {
 		return err
-	}
-	if err != nil {
-		log.FromContext(ctx).Info("Cannot update the teardown guards", "error", err.Error())
-	}
-	return failure
-}
-
-// syncTeardownLabels follows every observation, even one whose later stages have failed. It adds its errors to the failure.
-func syncTeardownLabels(ctx context.Context, c *cluster.Client, v *model.Values, failure error) (err error) {
-	if v.Results, err = execute.TeardownLabels(ctx, c, v); err != nil {
-		return errors.Join(failure, err)
 	}
 	return failure
 }

@@ -35,7 +35,7 @@ func (w *Walk) stopsReading(r model.Reader) bool {
 	if c.After == nil {
 		return !w.isHeld(r.UID)
 	}
-	return !slices.ContainsFunc(protection.InputSecrets(c.After), func(s types.NamespacedName) bool { return s.Name == r.Secret.Name })
+	return !slices.ContainsFunc(protection.SecretUses(c.After), func(s protection.SecretUse) bool { return s.Name == r.Secret.Name && !s.IsConnection() })
 }
 
 // isHeld reports whether an XR would keep the undesired object, because it is protected.

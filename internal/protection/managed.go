@@ -117,8 +117,12 @@ func wasNeverCreated(obj *unstructured.Unstructured) bool {
 	if reason := status.GetCondition("LastAsyncOperation").Reason; reason == "AsyncCreateFailure" || reason == "ApplyFailure" {
 		return true
 	}
-	annotations := obj.GetAnnotations()
-	return annotations["crossplane.io/external-create-failed"] != "" && annotations["crossplane.io/external-create-succeeded"] == ""
+	return obj.GetAnnotations()["crossplane.io/external-create-failed"] != "" && !HasCreated(obj)
+}
+
+// HasCreated reports whether the provider of an MR has created its external resource.
+func HasCreated(obj *unstructured.Unstructured) bool {
+	return obj.GetAnnotations()["crossplane.io/external-create-succeeded"] != ""
 }
 
 // isUntouched reports whether an MR has no finalizer, no status and no annotation about a creation.
@@ -174,9 +178,8 @@ var clusterScopedKinds = []string{"Namespace", "PersistentVolume", "CustomResour
 // A namespaced object writes only to its own namespace. The reference is user input, so the caller
 // must check that obj owns the Secret before changing it.
 func ConnectionSecret(obj *unstructured.Unstructured) (types.NamespacedName, bool) {
-	const ref = "writeConnectionSecretToRef"
-	namespace := cmp.Or(obj.GetNamespace(), specString(obj, ref, "namespace"))
-	name := specString(obj, ref, "name")
+	namespace := cmp.Or(obj.GetNamespace(), specString(obj, connectionField, "namespace"))
+	name := specString(obj, connectionField, "name")
 	if namespace == "" || name == "" {
 		return types.NamespacedName{}, false
 	}

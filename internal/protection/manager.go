@@ -73,14 +73,11 @@ func (f scopeField) equals(other scopeField) bool {
 	return f.isDefault || other.isDefault // The one that omits the field will get that default too.
 }
 
-// IndexKeys returns the keys by which the cache finds an object: the UIDs for which a Secret is kept, or the Keys
-// of a managed resource.
-func IndexKeys(obj *unstructured.Unstructured) (keys []string) {
-	if xr.KeptFor(obj) != "" && IsSecret(obj) {
-		for uid := range xr.KeepersOf(obj) {
-			keys = append(keys, string(uid))
-		}
-		return keys
+// IndexKeys returns the keys by which the cache finds an object: the label of a kept Secret, or the Keys of a
+// managed resource.
+func IndexKeys(obj *unstructured.Unstructured) []string {
+	if IsSecret(obj) && IsKept(obj) {
+		return []string{string(xr.KeptFor(obj))}
 	}
 	return ManagerOf(obj).Keys()
 }

@@ -56,10 +56,6 @@ func (r Reference) endsIn(suffix string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(r.Path, "s"), suffix)
 }
 
-func (r Reference) namesSecret() bool {
-	return r.endsIn("SecretRef") || r.endsIn(".secretRef") || r.endsIn(".writeConnectionSecretToRef")
-}
-
 // MayName reports whether this reference of the MR can mean the target. Most references have no
 // kind, so any object with the name matches, unless the field is known to name another kind.
 func (r Reference) MayName(mr *unstructured.Unstructured, target xr.ObjectID) bool {
@@ -68,7 +64,7 @@ func (r Reference) MayName(mr *unstructured.Unstructured, target xr.ObjectID) bo
 	switch {
 	case r.Name != target.Name || isElsewhere:
 		return false
-	case r.namesSecret():
+	case secretField.MatchString(r.Path), r.endsIn("." + connectionField):
 		return strings.HasSuffix(target.Kind, "Secret")
 	case r.endsIn(".providerConfigRef"):
 		return strings.HasSuffix(target.Kind, "ProviderConfig")

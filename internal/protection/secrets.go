@@ -5,37 +5,98 @@ package protection
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// NamedSecrets returns each Secret that an MR names and could own, including its connection Secret.
-// A namespaced MR can own only those in its namespace. The names are user input, so the caller must
-// check OwnsSecret before it changes one.
+const connectionField = "writeConnectionSecretToRef"
+
+// secretField matches passwordSecretRef and existingSecret, but not secretIdRef or secretStoreRef.
+var secretField = regexp.MustCompile(`[sS](ecret|ECRET)(?i:s?(keyref|refs?|names?)?)$`)
+
+// A SecretUse is a value in an object's spec that may name a Secret. Its namespace is empty if it is unknown.
+type SecretUse struct {
+	types.NamespacedName
+
+	// Path has the keys that lead to the value, without list indexes, as in "spec.forProvider.passwordSecretRef.name".
+	Path string
+}
+
+// IsConnection reports whether the object writes its connection details to the Secret.
+func (u SecretUse) IsConnection() bool { return u.Path == "spec."+connectionField+".name" }
+
+// SecretUses defines which Secrets an object of any kind names: each valid name in or below a secretField, or
+// beside the kind Secret. The result is sorted. It is user input, and can include a value that is no name.
+func SecretUses(obj *unstructured.Unstructured) []SecretUse {
+	uses := secretUses([]string{"spec"}, obj.Object["spec"], obj.GetNamespace(), false)
+	if name, ok := ConnectionSecret(obj); ok {
+		uses = append(uses, SecretUse{name, "spec." + connectionField + ".name"})
+	}
+	uses = slices.DeleteFunc(uses, func(u SecretUse) bool {
+		return len(validation.IsDNS1123Label(cmp.Or(u.Namespace, "any")))+len(validation.IsDNS1123Subdomain(u.Name)) > 0
+	})
+	slices.SortStableFunc(uses, func(a, b SecretUse) int { return strings.Compare(a.Path, b.Path) })
+	return uses
+}
+
+func secretUses(path []string, value any, namespace string, namesSecret bool) (found []SecretUse) {
+	switch value := value.(type) {
+	case string:
+		if namesSecret {
+			found = append(found, SecretUse{types.NamespacedName{Namespace: namespace, Name: value}, strings.Join(path, ".")})
+		}
+	case []any:
+		for _, item := range value {
+			found = append(found, secretUses(path, item, namespace, namesSecret)...)
+		}
+	case map[string]any:
+		metadata, _ := value["metadata"].(map[string]any)
+		namespace = cmp.Or(textOf(value, "namespace"), textOf(metadata, "namespace"), namespace)
+		for key, field := range value {
+			isTypedName := key == "name" && value["kind"] == "Secret"
+			if key != "key" && key != "namespace" && key != connectionField {
+				found = append(found, secretUses(append(path, key), field, namespace, namesSecret || isTypedName || secretField.MatchString(key))...)
+			}
+		}
+	}
+	return found
+}
+
+// ManagedSecretUses returns the SecretUses of an MR, and nothing for any other object. The operator follows no
+// reference out of a namespace, so those of a namespaced MR stay in it.
+func ManagedSecretUses(mr *unstructured.Unstructured) []SecretUse {
+	if !IsManaged(mr) {
+		return nil
+	}
+	uses := SecretUses(mr)
+	for i := range uses {
+		uses[i].Namespace = cmp.Or(mr.GetNamespace(), uses[i].Namespace)
+	}
+	return uses
+}
+
+// NamedSecrets returns each Secret in ManagedSecretUses whose namespace is known. The caller must check OwnsSecret
+// before it changes one.
 func NamedSecrets(mr *unstructured.Unstructured) (secrets []types.NamespacedName) {
-	for _, ref := range References(mr) {
-		if secret, ok := ref.Secret(mr); ok && !slices.Contains(secrets, secret) {
-			secrets = append(secrets, secret)
+	for _, use := range ManagedSecretUses(mr) {
+		if use.Namespace != "" && !slices.Contains(secrets, use.NamespacedName) {
+			secrets = append(secrets, use.NamespacedName)
 		}
 	}
 	return secrets
-}
-
-// Secret returns the Secret that this reference of the MR names, if it names a valid one.
-func (r Reference) Secret(mr *unstructured.Unstructured) (types.NamespacedName, bool) {
-	if !r.namesSecret() {
-		return types.NamespacedName{}, false
-	}
-	secret := types.NamespacedName{Namespace: cmp.Or(mr.GetNamespace(), r.Namespace), Name: r.Name}
-	return secret, len(validation.IsDNS1123Label(secret.Namespace))+len(validation.IsDNS1123Subdomain(secret.Name)) == 0
 }
 
 // OwnsSecret reports whether the Secret lists the MR as an owner, and has no other controller that
@@ -53,12 +114,17 @@ func IsSecret(obj *unstructured.Unstructured) bool {
 	return obj.GroupVersionKind().GroupKind() == schema.GroupKind{Kind: "Secret"}
 }
 
-// SecretOf returns the name of a Secret, or of the one in the manifest of a provider-kubernetes Object that
-// deletes it. It returns false for any other object.
-func SecretOf(obj *unstructured.Unstructured) (types.NamespacedName, bool) {
+// DeclaredSecret returns the name of a Secret, or of the one in the manifest of a provider-kubernetes Object. It
+// returns false for any other object.
+func DeclaredSecret(obj *unstructured.Unstructured) (types.NamespacedName, bool) {
 	secret := cmp.Or(manifest(obj), obj)
-	name := types.NamespacedName{Namespace: cmp.Or(secret.GetNamespace(), obj.GetNamespace()), Name: cmp.Or(secret.GetName(), obj.GetName())}
-	return name, IsSecret(secret) && !Orphans(obj)
+	return types.NamespacedName{Namespace: cmp.Or(secret.GetNamespace(), obj.GetNamespace()), Name: cmp.Or(secret.GetName(), obj.GetName())}, IsSecret(secret)
+}
+
+// SecretOf returns the DeclaredSecret if deleting the object deletes that.
+func SecretOf(obj *unstructured.Unstructured) (types.NamespacedName, bool) {
+	name, isSecret := DeclaredSecret(obj)
+	return name, isSecret && !Orphans(obj)
 }
 
 // GeneratedSecret returns the Secret that a controller writes for the object, and that is deleted with it: the
@@ -73,36 +139,18 @@ func GeneratedSecret(obj *unstructured.Unstructured) (types.NamespacedName, bool
 	return name, ok && (IsManaged(obj) || xr.IsComposite(obj) || isClaim)
 }
 
-// secretField matches passwordSecretRef and existingSecret, but not secretIdRef or secretStoreRef.
-var secretField = regexp.MustCompile(`(?i)secrets?(keyref|refs?|names?)?$`)
-
-// InputSecrets returns the Secrets that the spec of an object of any kind may name as inputs. Most kinds do that
-// in or below a secretField. A namespace is empty if it is unknown.
-func InputSecrets(obj *unstructured.Unstructured) []types.NamespacedName {
-	return inputSecrets(obj.Object["spec"], obj.GetNamespace(), false)
-}
-
-// notSecretNames are the fields that name no input, even in a reference to a Secret.
-var notSecretNames = []string{"key", "namespace", "writeConnectionSecretToRef"}
-
-func inputSecrets(value any, namespace string, namesSecret bool) (found []types.NamespacedName) {
-	switch value := value.(type) {
-	case string:
-		if namesSecret {
-			found = append(found, types.NamespacedName{Namespace: namespace, Name: value})
-		}
-	case []any:
-		for _, item := range value {
-			found = append(found, inputSecrets(item, namespace, namesSecret)...)
-		}
-	case map[string]any:
-		namespace = cmp.Or(textOf(value, "namespace"), namespace)
-		for key, field := range value {
-			isTypedName := key == "name" && value["kind"] == "Secret"
-			if !slices.Contains(notSecretNames, key) {
-				found = append(found, inputSecrets(field, namespace, namesSecret || isTypedName || secretField.MatchString(key))...)
-			}
-		}
+// CopyOf returns the team's copy of a kept Secret. Its name changes only with the source's UID or data, so a repeat
+// adds nothing. It is Opaque, because a provider adopts a connection Secret that has no controller.
+func CopyOf(secret *unstructured.Unstructured, team string) *unstructured.Unstructured {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %q", secret.GetUID(), secret.Object["data"]))
+	saved := &unstructured.Unstructured{Object: map[string]any{"type": string(corev1.SecretTypeOpaque), "data": secret.Object["data"]}}
+	saved.SetGroupVersionKind(secret.GroupVersionKind())
+	saved.SetNamespace(secret.GetNamespace())
+	saved.SetName(fmt.Sprintf("%s-%x", strings.TrimRight(fmt.Sprintf("%.240s", secret.GetName()), "."), sum[:6]))
+	labels := map[string]string{xr.LabelKeptFor: string(xr.KeptPermanently), xr.LabelLeftover: "true"}
+	if team != "" {
+		labels[v1.LabelClaimNamespace] = team
 	}
-	return found
+	saved.SetLabels(labels)
+	return saved
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestInputSecrets(t *testing.T) {
+func TestSecretUses(t *testing.T) {
 	t.Parallel()
 	for spec, want := range map[string]string{
 		"forProvider: {passwordSecretRef: {name: a, key: password}}":              "[shop/a]",
@@ -16,9 +16,11 @@ func TestInputSecrets(t *testing.T) {
 		"forProvider: {values: {auth: {existingSecret: a}}}":                      "[shop/a]",
 		"valuesFrom: [{kind: Secret, name: a}, {kind: ConfigMap, name: b}]":       "[shop/a]",
 		"forProvider: {secretIdRef: {name: a}}, secretStoreRef: {name: b}":        "[]",
-		"writeConnectionSecretToRef: {name: a}, providerConfigRef: {name: cloud}": "[]",
+		"writeConnectionSecretToRef: {name: a}, providerConfigRef: {name: cloud}": "[shop/a]",
+		"manifest: {metadata: {namespace: other}, spec: {secret: {name: a}}}":     "[other/a]",
+		"forProvider: {values: {clientSecret: 'Not a name'}}":                     "[]",
 	} {
-		if got := fmt.Sprint(InputSecrets(object(t, "metadata: {namespace: shop}, spec: {"+spec+"}"))); got != want {
+		if got := fmt.Sprint(SecretUses(object(t, "metadata: {namespace: shop}, spec: {"+spec+"}"))); got != want {
 			t.Errorf("%s names the Secrets %s, want %s", spec, got, want)
 		}
 	}

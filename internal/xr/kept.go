@@ -4,50 +4,44 @@
 package xr
 
 import (
-	"strings"
+	"cmp"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
 const (
 	// LabelKeptFor marks a Secret that must outlast its owners, because it may have the password of an external
-	// resource that stays. Its value is the UID of one of its Keepers. With its own UID, it marks a managed resource
-	// whose external resource is also managed outside its root XR.
+	// resource that stays. Its value is KeptPermanently, or the UID of the one managed resource that can remove it.
+	// With its own UID, it marks a managed resource whose external resource is also managed outside its root XR.
 	LabelKeptFor = "crosswatch.io/kept-for"
-	// AnnotationPrefixKeptFor and a UID name the annotation that stores one of a Secret's Keepers.
-	AnnotationPrefixKeptFor = "kept-for.crosswatch.io/"
+	// KeptPermanently is the value of a LabelKeptFor that nothing removes.
+	KeptPermanently types.UID = "permanent"
+	// LabelLeftover is "true" on a kept Secret that is detached, and that no XR uses. Only users read it.
+	LabelLeftover = "crosswatch.io/leftover"
 )
 
 // KeptFor returns the value of LabelKeptFor, or "".
-func KeptFor(secret *unstructured.Unstructured) types.UID {
-	return types.UID(nestedString(secret.Object, "metadata", "labels", LabelKeptFor))
+func KeptFor(obj *unstructured.Unstructured) types.UID {
+	keeper := types.UID(nestedString(obj.Object, "metadata", "labels", LabelKeptFor))
+	for uid := range keptEntries(obj) {
+		keeper = KeptAlsoFor(keeper, uid)
+	}
+	return keeper
 }
 
-// Keepers has the managed resources for which a Secret is kept, which may be gone. It maps each UID to an
-// ID that a successor has too.
-type Keepers map[types.UID]string
-
-// Has reports whether all the managed resources are among the keepers.
-func (k Keepers) Has(uids ...types.UID) bool {
-	for _, uid := range uids {
-		if _, ok := k[uid]; !ok {
-			return false
-		}
+// KeptAlsoFor returns the value of LabelKeptFor once the managed resource needs a Secret that has the current one.
+func KeptAlsoFor(current, mr types.UID) types.UID {
+	if current == "" || current == mr {
+		return mr
 	}
-	return true
+	return KeptPermanently
 }
 
-// KeepersOf returns the Keepers of a Secret. One that only the label names has an empty ID.
-func KeepersOf(secret *unstructured.Unstructured) Keepers {
-	keepers := Keepers{}
-	if uid := KeptFor(secret); uid != "" {
-		keepers[uid] = ""
-	}
-	for key, id := range secret.GetAnnotations() {
-		if uid, ok := strings.CutPrefix(key, AnnotationPrefixKeptFor); ok {
-			keepers[types.UID(uid)] = id
-		}
-	}
-	return keepers
+// TeamOf returns the team of an XR or a composed resource: the namespace of its claim, or else its own. It is empty
+// under a cluster-scoped XR without a claim. A kept Secret records its team in v1.LabelClaimNamespace.
+func TeamOf(obj *unstructured.Unstructured) string {
+	return cmp.Or(nestedString(obj.Object, "metadata", "labels", v1.LabelClaimNamespace), obj.GetNamespace())
 }

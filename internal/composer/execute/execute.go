@@ -17,10 +17,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // An executor builds one model.Results.
@@ -45,7 +43,7 @@ type executor struct {
 // Errors of individual resources are joined, in a stable order. The limiter may be nil.
 func Plan(ctx context.Context, c *cluster.Client, limiter *Limiter, v *model.Values) (model.Results, error) {
 	e := &executor{client: c, limiter: limiter, values: v}
-	for _, write := range []func(context.Context) error{e.remove, e.writeReferences, e.recordNewData, e.allocate, e.apply, e.resume, e.publish} {
+	for _, write := range []func(context.Context) error{e.saveSecrets, e.remove, e.writeReferences, e.recordNewData, e.allocate, e.apply, e.resume, e.publish} {
 		if err := write(ctx); err != nil {
 			return e.results, err
 		}
@@ -73,34 +71,18 @@ func Removals(ctx context.Context, c *cluster.Client, v *model.Values) (model.Re
 	return e.results, errors.Join(append(e.errs, err)...)
 }
 
-// TeardownLabels corrects the teardown guards that no apply has corrected: those of undesired and orphaned objects, and
-// all of them if the pipeline failed. It returns v.Results with its own writes.
-func TeardownLabels(ctx context.Context, c *cluster.Client, v *model.Values) (_ model.Results, failure error) {
-	e := &executor{client: c, values: v, results: v.Results}
-	for _, o := range v.Observed.Found {
-		object := e.afterApply(o).Object
-		want := v.Job.Guarded && v.Observed.Controls(object)
-		if want == xr.IsGuardedBy(object, v.Job.XR) || object.GetDeletionTimestamp() != nil || v.Results.HasDeleted(o) {
-			continue
-		}
-		// The garbage collector may have removed the owner reference for a deletion that the cache has
-		// yet to see. The teardown then recognizes the object only by this label.
-		if v.Job.Guarded && !want && !v.Job.XR.IsDeleting() {
-			if err := e.verifyXR(ctx); err != nil {
-				return e.results, errors.Join(failure, err)
-			}
-		}
-		labels := map[string]any{xr.LabelTeardownGuard: nil}
-		if want {
-			labels[xr.LabelTeardownGuard] = v.Job.XR.GetUID()
-		}
-		if _, err := e.patch(ctx, model.Write{Object: o, Patch: model.MetadataPatch("labels", labels)}, false); err != nil {
-			failure = errors.Join(failure, fmt.Errorf("resource %q: cannot update the label %s of %s: %w", o.Name, xr.LabelTeardownGuard, o.Ref, err))
-			continue
-		}
-		e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: o.Ref})
+// Marks writes the marks of the XR in v.
+func Marks(ctx context.Context, c *cluster.Client, v *model.Values, marks model.Marks) (model.Results, error) {
+	e := &executor{client: c, values: v}
+	for _, step := range marks.Labels {
+		e.runStep(ctx, step)
 	}
-	return e.results, failure
+	if len(e.errs) == 0 && !e.results.CacheStale {
+		for _, step := range marks.Releases {
+			e.runStep(ctx, step)
+		}
+	}
+	return e.results, errors.Join(e.errs...)
 }
 
 // afterApply returns the latest version of the object that this reconcile has received.

@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -22,7 +21,6 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/history"
@@ -30,6 +28,14 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
+
+// saveSecrets ends all writes if it fails, because those could overwrite the only copy of a password.
+func (e *executor) saveSecrets(ctx context.Context) error {
+	for _, step := range e.values.Plan.Takeovers {
+		e.runStep(ctx, step)
+	}
+	return errors.Join(e.errs...)
+}
 
 // remove executes the removals. It is the only place where a reconcile deletes a composed resource.
 // It always returns nil: failures go to e.errs, so that the applies still run.
@@ -99,12 +105,14 @@ func (e *executor) write(ctx context.Context, w model.Write) (done bool, err err
 		return e.delete(ctx, w)
 	case model.DetachSecret:
 		err = e.detachSecrets(ctx, w.Object.Object)
+	case model.Copy:
+		err = e.copySecret(ctx, w)
 	case model.VerifyXR:
 		err = e.verifyXR(ctx)
 	case model.Patch:
 		_, err = e.patch(ctx, w, false)
 	case model.Notify:
-		_, _ = e.patch(new(history.Buffer).Capture(ctx), w, false) // The other XR's next reconcile makes up for a failure.
+		_, _ = e.patch(new(history.Buffer).Capture(ctx), w, false)
 	case model.Resume:
 		w.Patch = guard.ResumePatch(w.Object.Object, w.Desired)
 		return e.update(ctx, w)
@@ -145,6 +153,18 @@ func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err er
 	return false, apierror.Stable(err)
 }
 
+func (e *executor) copySecret(ctx context.Context, w model.Write) error {
+	write := history.StartWrite(ctx, "create", w.Desired, "")
+	_, err := e.client.For(w.Object.Ref.Namespace, w.Object.Resource).Create(ctx, w.Desired, metav1.CreateOptions{})
+	write.End(queryv1alpha1.WriteCreate, err)
+	if err == nil {
+		e.results.Copied = append(e.results.Copied, w)
+	} else if !apierrors.IsAlreadyExists(err) {
+		return fmt.Errorf("cannot save a copy as %q: %w", w.Desired.GetName(), apierror.Stable(err))
+	}
+	return nil
+}
+
 // detachSecrets retries conflicts itself, because no event of a Secret enqueues a deleting XR.
 func (e *executor) detachSecrets(ctx context.Context, mr *unstructured.Unstructured) error {
 	if e.values.Job.IsPreview() {
@@ -159,12 +179,12 @@ func (e *executor) detachSecrets(ctx context.Context, mr *unstructured.Unstructu
 }
 
 func (e *executor) detachSecret(ctx context.Context, mr *unstructured.Unstructured, name types.NamespacedName) (err error) {
-	secret := &model.Observation{Ref: model.SecretRef(name), Resource: corev1.SchemeGroupVersion.WithResource("secrets")}
+	secret := &model.Observation{Ref: model.SecretRef(name), Resource: model.SecretResource}
 	secret.Object, err = e.client.Live(ctx, secret.Ref, secret.Resource)
 	if secret.Object == nil || !protection.OwnsSecret(mr, secret.Object) {
 		return err
 	}
-	stored, err := e.patch(ctx, model.Write{Object: secret, Patch: identity.DetachSecretPatch(mr)}, true)
+	stored, err := e.patch(ctx, model.Write{Object: secret, Patch: protection.DetachSecretPatch(mr, secret.Object)}, true)
 	if stored != nil {
 		e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: secret.Ref})
 	}

@@ -4,6 +4,7 @@
 package guard
 
 import (
+	"cmp"
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -39,8 +41,19 @@ func (e Existing) CheckProof(otherwise string) error {
 		return e.checkPredecessor(metav1.GetControllerOfNoCopy(e.Object))
 	case e.WasComposed():
 		return nil // The owner reference was removed.
+	case e.IsKeptForTeam():
+		return nil
+	case e.isLeaving():
+		return fmt.Errorf("waiting for %s, which a former XR has composed, to be deleted: if it stays, check its finalizers and its remaining owners", e.Ref)
 	}
 	return e.Restore.Require(e.Ref.String()+", which has no controller,", otherwise)
+}
+
+// isLeaving reports whether an object without a controller is being deleted, or is a Usage that is deleted with its
+// using object. The garbage collector removes a deleted XR from the owners of such a Usage.
+func (e Existing) isLeaving() bool {
+	isOwnedUsage := protectionv1beta1.IsUsage(e.Ref.GVK.GroupKind()) && len(e.Object.GetOwnerReferences()) > 0
+	return !e.Restore.Granted && (e.Object.GetDeletionTimestamp() != nil || isOwnedUsage)
 }
 
 // WasComposed reports whether the XR is known to have composed the object under its current UID.
@@ -115,21 +128,26 @@ func (e Existing) MayPublishTo() bool {
 	return !e.IsForeign(e.Object) && e.Object.Object["type"] == xr.SecretTypeConnection
 }
 
-// CheckKeptSecret returns an error if the Secret is kept for another tenant. A provider would give its password to
-// the managed resource that names it, and so to this XR's tenant. One that is kept for an XR without a claim belongs
-// to the platform, so a tenant's resource may read it, but not write it.
-func (e Existing) CheckKeptSecret(writes bool) error {
-	tenant := e.Object.GetLabels()[v1.LabelClaimNamespace]
-	if xr.KeptFor(e.Object) == "" || tenant == v1.TenantOf(e.XR) || tenant == "" && !writes {
-		return nil
+// IsKeptForTeam reports whether the object is a kept Secret of the XR's team. A tenant can forge that only in its own
+// namespace, where it can read the Secret anyway. So can the owner of a namespaced XR, which needs no team's label.
+func (e Existing) IsKeptForTeam() bool {
+	team := cmp.Or(e.Object.GetLabels()[v1.LabelClaimNamespace], e.XR.GetNamespace())
+	return protection.IsSecret(e.Object) && protection.IsKept(e.Object) && team != "" && team == xr.TeamOf(e.XR.Unstructured)
+}
+
+// NeedsApproval reports whether a kept Secret is another team's. A provider would give its password to the managed
+// resource that names it. One without a team belongs to the platform, so a team's resource may read it, but not write it.
+func (e Existing) NeedsApproval(writes bool) bool {
+	if e.Object.GetLabels()[v1.LabelClaimNamespace] == "" && (!writes || xr.TeamOf(e.XR.Unstructured) == "") {
+		return false
 	}
-	return e.Restore.Require(e.Ref.String()+", which has the password of an orphaned external resource,", "use another name")
+	return !e.IsKeptForTeam()
 }
 
 // CheckSecretProof returns an error if a tenant may have named another XR's orphaned Secret. A claim
 // cannot name its XR's Secret, but a Composition can derive that of a nested XR from a claim.
 func (e Existing) CheckSecretProof() error {
-	if e.Controls(e.Object) || metav1.GetControllerOfNoCopy(e.XR) == nil || e.Applied {
+	if e.Controls(e.Object) || metav1.GetControllerOfNoCopy(e.XR) == nil || e.Applied || e.IsKeptForTeam() {
 		return nil
 	}
 	return e.Restore.Require(e.Ref.String()+", which has no controller,", "name another Secret in spec.writeConnectionSecretToRef")

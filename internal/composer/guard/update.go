@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -59,7 +58,7 @@ func OrphansAfterResume(applied, desired *unstructured.Unstructured) bool {
 // ResumePatch returns the JSON merge patch that undoes a pause and an unfinished prune, except in the fields
 // that the pipeline sets.
 func ResumePatch(paused, desired *unstructured.Unstructured) map[string]any {
-	patch := identity.PausePatch(false)
+	patch := protection.PausePatch(false)
 	if xr.Of(desired).Paused() {
 		unstructured.RemoveNestedField(patch, "metadata", "annotations", v1.AnnotationPaused)
 	}

@@ -10,7 +10,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/validate/content"
@@ -288,7 +287,7 @@ func (d *renderer) setMetadata(object *unstructured.Unstructured, name string) e
 		delete(annotations, corev1.LastAppliedConfigAnnotation)
 		delete(annotations, v1.AnnotationSharedResourceNames) // See shareDuplicates.
 		delete(annotations, v1.AnnotationFormerResourceNames) // See recordMoves.
-		maps.DeleteFunc(annotations, func(key string, _ any) bool { return strings.HasPrefix(key, xr.AnnotationPrefixKeptFor) })
+		maps.DeleteFunc(annotations, func(key string, _ any) bool { return xr.IsKeptEntry(key) })
 		dropHoldAnnotations(annotations)
 	}
 	if err := d.setLabels(metadata); err != nil {
@@ -323,6 +322,7 @@ func (d *renderer) setLabels(metadata map[string]any) error {
 	// Functions echo observed labels.
 	unstructured.RemoveNestedField(metadata, "labels", xr.LabelTeardownGuard)
 	unstructured.RemoveNestedField(metadata, "labels", xr.LabelKeptFor)
+	unstructured.RemoveNestedField(metadata, "labels", xr.LabelLeftover)
 	if d.State.Guarded {
 		labels[xr.LabelTeardownGuard] = string(d.State.XR.GetUID())
 	}

@@ -20,6 +20,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
+// SecretResource is the resource of Secrets.
+var SecretResource = corev1.SchemeGroupVersion.WithResource("secrets")
+
 // SecretRef returns the reference to a Secret.
 func SecretRef(name types.NamespacedName) dependency.Reference {
 	return dependency.Reference{GVK: corev1.SchemeGroupVersion.WithKind("Secret"), Namespace: name.Namespace, Name: name.Name}
@@ -84,20 +87,10 @@ func EffectOf(obj *unstructured.Unstructured) xr.Effect {
 // CascadeEffectOf returns the effect on an object of deleting its XR. The XR first orphans the sharers
 // that a hold has paused.
 func CascadeEffectOf(obj *unstructured.Unstructured) xr.Effect {
-	if protection.OrphansWithXR(obj) || IsKept(obj) {
+	if protection.OrphansWithXR(obj) || protection.IsKept(obj) {
 		return xr.EffectOrphans
 	}
 	return EffectOf(obj)
-}
-
-// IsKept reports whether the object is a Secret that is detached, or a managed resource that is set to orphan,
-// when its owners are deleted.
-func IsKept(obj *unstructured.Unstructured) bool {
-	if xr.KeptFor(obj) == "" {
-		return false
-	}
-	_, canOrphan := protection.OrphanSpec(obj)
-	return protection.IsSecret(obj) || canOrphan && !protection.Orphans(obj)
 }
 
 // MetadataPatch returns a JSON merge patch that sets one field of an object's metadata.

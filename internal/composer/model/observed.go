@@ -43,6 +43,8 @@ type Observed struct {
 
 	// Adoptable has the objects that exist under a desired name, and that the pipeline did not observe.
 	Adoptable map[Identity]*unstructured.Unstructured
+	// Takeovers has the kept Secrets that the desired resources start to use.
+	Takeovers []Takeover
 	// ConfigDefaults has only the kinds for which the pipeline has stopped naming a ProviderConfig.
 	ConfigDefaults ConfigDefaults
 	// Rules are compiled from the ProtectionPolicies whose resource versions are in Policies, by name.
@@ -117,20 +119,6 @@ type Needs struct {
 	Updates []Overwrite
 	// Secrets are named by new managed resources, or by those that they replace.
 	Secrets []types.NamespacedName
-}
-
-// Keepers has the objects from which an XR decides which Secrets and external resources must outlast it.
-type Keepers struct {
-	Rules *protection.Rules
-	// Resources has the objects that the XR controls. It may lack those of built-in kinds.
-	Resources []*Observation
-	// Secrets has the existing Secrets that they name, that are kept for them, or that are among them and have xr.Keepers.
-	// A provider-kubernetes Object that creates a Secret counts as that Secret.
-	Secrets []*Observation
-	// Owners has, by the UID of a Secret that lacks the entry of a keeper, its owners that an XR could compose.
-	Owners map[types.UID][]*Observation
-	// Rivals has, by the UID of a protected resource, one outside the root XR that manages the same external resource.
-	Rivals map[types.UID]*Observation
 }
 
 // An Overwrite is a desired resource, and the object that it overwrites.

@@ -35,6 +35,8 @@ type Plan struct {
 
 	// The writes, in their order.
 
+	// Takeovers prepare the kept Secrets that the XR starts to use.
+	Takeovers []Step
 	// Removals prepare and delete the undesired objects.
 	Removals   []Step
 	References References
@@ -145,7 +147,7 @@ type Write struct {
 	// Patch is the JSON merge patch of an Op that changes the object, or its Subresource if that is set.
 	Patch       map[string]any
 	Subresource string
-	// Options are those of a Delete, and Desired is the desired object of a Resume.
+	// Options are those of a Delete, and Desired is the desired object of a Resume or a Copy.
 	Options metav1.DeleteOptions
 	Desired *unstructured.Unstructured
 }
@@ -156,7 +158,7 @@ type Op string
 const (
 	// Patch changes any version of the object. It succeeds if the object is gone.
 	Patch Op = "patch"
-	// Notify is a Patch of another XR's object. Neither an error nor the history names that object, and it never fails.
+	// Notify is a Patch that never fails. The object may be another XR's, so the history does not name it.
 	Notify Op = "notify"
 	// Update changes only the observed version.
 	Update Op = "update"
@@ -168,6 +170,8 @@ const (
 	Detach Op = "detach"
 	// DetachSecret keeps the Secrets that a managed resource names and owns, such as its connection Secret.
 	DetachSecret Op = "detach the Secret of"
+	// Copy creates a copy of a Secret, unless that exists.
+	Copy Op = "copy"
 	// Delete deletes the object, unless it is terminating already.
 	Delete Op = "delete"
 	// Release is a Delete that also succeeds if a Usage denies it, because the garbage collector repeats it.

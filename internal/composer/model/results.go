@@ -30,6 +30,8 @@ type Results struct {
 	Deleted []*Observation
 	// Adopted lists the objects that the XR took over only because they have a desired name.
 	Adopted []dependency.Reference
+	// Copied lists the writes that have saved a kept Secret.
+	Copied []Write
 	// Abandoned describes each change to the external name of a managed resource.
 	Abandoned []string
 	// Notes describe the external names that stay and the destructive updates. Only a preview sets them.

@@ -7,6 +7,7 @@ import (
 	"context"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -52,6 +53,15 @@ func (r *reader) keep(live *unstructured.Unstructured) (*unstructured.Unstructur
 	return live, nil
 }
 
+// live reads an object from the API server. It returns nil if there is none, or if the operator may not read it.
+func (r *reader) live(ctx context.Context, ref dependency.Reference, resource schema.GroupVersionResource) (*unstructured.Unstructured, error) {
+	live, err := r.client.Live(ctx, ref, resource)
+	if err != nil && !isUnwatchable(err) {
+		return nil, err
+	}
+	return r.keep(live)
+}
+
 // budgetErr returns an error if the reconcile lacks an object that it would have read. Some reads tolerate errors, and
 // Host.ControlledBy returns none, so each observation must end with this check.
 func (r *reader) budgetErr() error {
@@ -61,12 +71,12 @@ func (r *reader) budgetErr() error {
 	return r.client.Budget.Err()
 }
 
-// outline returns what a teardown without a pipeline and the labels of Secrets depend on: an object's metadata, its
+// outline returns what a teardown without a pipeline and the marks depend on: an object's metadata, its
 // deletion and management policies, and the Secrets that it names or creates.
 func outline(obj *unstructured.Unstructured) *unstructured.Unstructured {
 	out := outlineManaged(obj)
 	xr.New(out, false).SetDeletionPolicy(xr.New(obj, false).DeletionPolicy())
-	if names := protection.NamedSecrets(obj); len(names) > 0 {
+	if names := protection.ManagedSecretUses(obj); len(names) > 0 {
 		refs := make([]any, len(names))
 		for i, name := range names {
 			refs[i] = map[string]any{"namespace": name.Namespace, "name": name.Name}

@@ -11,8 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
-	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/readlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -23,7 +21,7 @@ func teardownFacts(obj *unstructured.Unstructured) string {
 	secret, isSecret := protection.SecretOf(obj)
 	orphanSpec, _ := protection.OrphanSpec(obj)
 	return fmt.Sprintln(obj.GetName(), protection.NamedSecrets(obj), secret, isSecret, orphanSpec, protection.IsManaged(obj), protection.Orphans(obj),
-		protection.IsObserver(obj), model.IsKept(obj), identity.KeepPatch(obj), xr.New(obj, false).EffectiveDeletionPolicy())
+		protection.IsObserver(obj), protection.IsKept(obj), protection.KeepPatch(obj), xr.New(obj, false).EffectiveDeletionPolicy())
 }
 
 func TestOutlineIsSmallAndDecidesATeardownLikeItsObject(t *testing.T) {

@@ -80,11 +80,11 @@ func (o *observer) startingManagers() (starts []cluster.Reservation, resources [
 	return starts, resources
 }
 
-// readRivalries sets Rivals, and the Resource of each managed resource.
-func (s *keptReader) readRivalries(ctx context.Context) error {
-	search := &rivalSearch{reader: &s.reader, job: &s.job}
+// readRivalries sets Rivals.
+func (s *markReader) readRivalries(ctx context.Context) error {
+	search := &rivalSearch{reader: &s.reader, job: s.job}
 	s.out.Rivals = map[types.UID]*model.Observation{}
-	for _, o := range s.out.Resources {
+	for _, o := range s.own {
 		if !protection.IsManaged(o.Object) {
 			continue
 		}
@@ -99,13 +99,12 @@ func (s *keptReader) readRivalries(ctx context.Context) error {
 	return nil
 }
 
-func (s *keptReader) rivalOf(ctx context.Context, search *rivalSearch, o *model.Observation) (rival, error) {
+func (s *markReader) rivalOf(ctx context.Context, search *rivalSearch, o *model.Observation) (rival, error) {
 	objects, err := s.client.Host.Depend(ctx, o.Ref)
 	if err != nil {
 		return rival{}, err
 	}
-	o.Resource = objects.Resource()
-	if guard.ClassOf(&s.job, s.out.Rules, &model.Node{Observation: o}) != protection.Protected {
+	if guard.ClassOf(s.job, s.out.Rules, &model.Node{Observation: o}) != protection.Protected {
 		return rival{}, nil
 	}
 	whole := o.Object

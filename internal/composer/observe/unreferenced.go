@@ -57,7 +57,7 @@ func Targets(ctx context.Context, c *cluster.Client, job *model.Job, known model
 		err = o.checkRivals(ctx)
 	}
 	if err == nil {
-		err = o.checkKeptSecrets(ctx)
+		err = o.observeTakeovers(ctx)
 	}
 	if err == nil {
 		err = c.Host.ValidateCaches(ctx, false)

@@ -4,9 +4,6 @@
 package plan
 
 import (
-	"maps"
-	"slices"
-
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
@@ -19,7 +16,7 @@ import (
 type secretFacts struct {
 	// kept has the Secrets of the orphaning managed resources that leave with them.
 	kept map[types.NamespacedName]bool
-	// known has the UIDs of the objects under the root XR.
+	// known has the UIDs of the objects under the root XR, except those that leave and orphan.
 	known map[types.UID]bool
 }
 
@@ -34,10 +31,10 @@ func (p *planner) gatherSecretFacts(undesired []*model.Observation) secretFacts 
 	}
 	for _, o := range leaving {
 		for _, n := range p.treeOf(o).Nodes {
-			facts.known[n.Object.GetUID()] = true
+			facts.known[n.Object.GetUID()] = !protection.Orphans(n.Object)
 			if guard.KeepsSecrets(&p.Job, p.Observed.Rules, n) {
-				for _, name := range protection.NamedSecrets(n.Object) {
-					facts.kept[name] = true
+				for _, use := range protection.ManagedSecretUses(n.Object) {
+					facts.kept[use.NamespacedName] = true
 				}
 			}
 		}
@@ -48,19 +45,18 @@ func (p *planner) gatherSecretFacts(undesired []*model.Observation) secretFacts 
 	return facts
 }
 
-// keeps reports whether the object has a Secret or an external resource that must stay. A keeper of a Secret
-// decides only if it is gone, because its entry may be behind an update of that managed resource.
+// keeps reports whether the object has a Secret or an external resource that must stay. The label of a Secret
+// does not count if its managed resource stays, because it may be behind an update of that resource.
 func (f secretFacts) keeps(o *model.Observation) bool {
 	name, isSecret := protection.SecretOf(o.Object)
 	if o.IsTerminating() {
 		return false
 	}
 	if !isSecret || isRivaled(o) {
-		return model.IsKept(o.Object)
+		return protection.IsKept(o.Object)
 	}
-	isGone := func(uid types.UID) bool { return !f.known[uid] }
-	outlastsAKeeper := model.IsKept(o.Object) && slices.ContainsFunc(slices.Collect(maps.Keys(xr.KeepersOf(o.Object))), isGone)
-	return outlastsAKeeper || f.kept[name]
+	outlastsItsKeeper := protection.IsKept(o.Object) && !f.known[xr.KeptFor(o.Object)]
+	return outlastsItsKeeper || f.kept[name] || f.kept[types.NamespacedName{Name: name.Name}]
 }
 
 // keepWrites replaces deleteWrites for an object whose Secret or external resource must stay.

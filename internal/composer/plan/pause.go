@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -27,7 +26,7 @@ func (p *planner) pauseOrResumeSharers(o omission) (steps []model.Step, ready bo
 		r := o.Resources[i]
 		if xr.IsPausedByHold(n.Object) {
 			if o.IsDue() && r.Effect == xr.EffectDestroys && !p.Job.XR.IsDeleting() {
-				steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, identity.PausePatch(false))))
+				steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, protection.PausePatch(false))))
 				ready = false
 			}
 			continue
@@ -38,7 +37,7 @@ func (p *planner) pauseOrResumeSharers(o omission) (steps []model.Step, ready bo
 		}
 		// A nested XR would resume its object unless this XR's status already lists it.
 		if n.Parent == nil || p.Job.XR.OwnHold().Lists(r.UID) {
-			steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, identity.PausePatch(true))))
+			steps = append(steps, o.step("pause or resume", n, nil, update(n.Observation, protection.PausePatch(true))))
 		}
 	}
 	return steps, ready
@@ -81,7 +80,7 @@ func (p *planner) resume(o *model.Observation) ([]model.Write, error) {
 	bound := p.surroundings.Bound[o.Object.GetUID()]
 	for _, x := range bound.Objects { // The XR of a nested claim has no parent XR to resume it.
 		if model.Owns(o.Object, x.Object) && xr.IsPausedByHold(x.Object) {
-			writes = append(writes, update(x, identity.PausePatch(false)))
+			writes = append(writes, update(x, protection.PausePatch(false)))
 		}
 	}
 	return append(writes, model.Write{Op: model.Resume, Object: o, Desired: desired.Object}), bound.Err
@@ -104,7 +103,7 @@ func resumeDeleted(o *model.Observation) (writes []model.Write) {
 	if protection.OrphansWithXR(o.Object) && len(protection.NamedSecrets(o.Object)) > 0 {
 		writes = append(writes, model.Write{Op: model.DetachSecret, Object: o})
 	}
-	patch := identity.PausePatch(false)
+	patch := protection.PausePatch(false)
 	if spec, _ := protection.OrphanSpec(o.Object); len(spec) > 0 && model.EffectOf(o.Object) == xr.EffectDestroys {
 		patch["spec"] = spec
 	}

@@ -93,6 +93,7 @@ func Make(in Input) (model.Plan, error) {
 	plan := model.Plan{
 		Memory:          p.Memory,
 		Deletions:       deletions,
+		Takeovers:       p.takeovers(),
 		Removals:        removals,
 		References:      p.references(omissions),
 		NewData:         p.newData(),

@@ -16,7 +16,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -80,7 +79,7 @@ func stopPipeline(o *model.Observation, destroysData bool) (writes []model.Write
 	case x.IsDeleting():
 		return nil, false, errors.New("it is being deleted: wait until it is gone")
 	case !x.Paused():
-		return []model.Write{update(o, identity.PausePatch(true))}, false, nil
+		return []model.Write{update(o, protection.PausePatch(true))}, false, nil
 	case xr.Of(o.Object).Condition(commonv1.TypeSynced).Reason != commonv1.ReasonReconcilePaused:
 		return nil, false, nil
 	case x.EffectiveDeletionPolicy() != v1.DeletionPipeline:
@@ -105,7 +104,7 @@ func orphan(o *model.Observation) (model.Write, error) {
 	case !orphans && !isManaged:
 		return detach(o), nil
 	}
-	patch, err := identity.OrphanPatch(o.Object)
+	patch, err := protection.OrphanPatch(o.Object)
 	return model.Write{Op: model.Orphan, Object: o, Patch: patch}, err
 }
 

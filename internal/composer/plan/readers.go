@@ -128,8 +128,8 @@ func (p *planner) indexReaders(nodes []*model.Node) readerIndex {
 	index := readerIndex{}
 	for _, n := range nodes {
 		if p.needsItsSecrets(n) {
-			for _, secret := range protection.InputSecrets(n.Object) {
-				index[secret] = append(index[secret], xr.IDOf(n.Object))
+			for _, use := range slices.DeleteFunc(protection.SecretUses(n.Object), protection.SecretUse.IsConnection) {
+				index[use.NamespacedName] = append(index[use.NamespacedName], xr.IDOf(n.Object))
 			}
 		}
 	}

@@ -12,7 +12,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -93,7 +92,7 @@ func update(o *model.Observation, patch map[string]any) model.Write {
 }
 
 func detach(o *model.Observation) model.Write {
-	return model.Write{Op: model.Detach, Object: o, Patch: identity.DetachPatch(o)}
+	return model.Write{Op: model.Detach, Object: o, Patch: protection.DetachPatch(o.Object)}
 }
 
 // deleteAll leaves a Secret that must stay. A preview shows that as a deletion whose effect is Orphans.

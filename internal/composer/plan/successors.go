@@ -75,16 +75,13 @@ func (p *planner) takesOver(res *model.Resource, o *model.Observation) bool {
 
 func secretMovesOf(old *model.Observation, successor *model.Resource) (moves []secretMove) {
 	former := map[string]types.NamespacedName{}
-	for _, ref := range protection.References(old.Object) {
-		if secret, ok := ref.Secret(old.Object); ok {
-			former[ref.Path] = secret
-		}
+	for _, use := range protection.ManagedSecretUses(old.Object) {
+		former[use.Path] = use.NamespacedName
 	}
 	kept := protection.NamedSecrets(old.Object)
-	for _, ref := range protection.References(successor.Object) {
-		to, ok := ref.Secret(successor.Object)
-		if from, had := former[ref.Path]; ok && had && !slices.Contains(kept, to) {
-			moves = append(moves, secretMove{old: old, successor: successor, from: from, to: to})
+	for _, to := range protection.ManagedSecretUses(successor.Object) {
+		if from := former[to.Path]; from.Namespace != "" && to.Namespace != "" && !slices.Contains(kept, to.NamespacedName) {
+			moves = append(moves, secretMove{old: old, successor: successor, from: from, to: to.NamespacedName})
 		}
 	}
 	return moves

@@ -11,6 +11,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -66,19 +67,10 @@ func deleting(job *model.Job, observed *model.Observed, objects []*model.Observa
 	}
 	for _, o := range objects {
 		writes := deleteWrites(job, model.Delete, o)
-		if model.IsKept(o.Object) && !o.IsTerminating() && !job.IsPreview() {
+		if protection.IsKept(o.Object) && !o.IsTerminating() && !job.IsPreview() {
 			writes = keepWrites(job, o)
 		}
 		plan.Removals = append(plan.Removals, model.Step{Object: o, Writes: writes, Failure: fmt.Sprintf("resource %q: cannot delete %s", o.Name, o.Ref)})
-	}
-	return plan
-}
-
-// DeletePaused deletes the resources of a deleting XR that a hold has paused. The garbage collector
-// alone would leave them terminating forever.
-func DeletePaused(job *model.Job, paused []*model.Observation) (plan model.Plan) {
-	for _, o := range paused {
-		plan.Removals = append(plan.Removals, model.Step{Object: o, Writes: deleteWrites(job, model.Release, o), Failure: "cannot delete the paused " + o.Ref.String()})
 	}
 	return plan
 }

@@ -31,6 +31,7 @@ const (
 	ReasonDeletionScheduled     = "DeletionScheduled"
 	ReasonResourceDeleted       = "ResourceDeleted"
 	ReasonResourceAdopted       = "ResourceAdopted"
+	ReasonSecretCopied          = "SecretCopied"
 	ReasonExternalNameChanged   = "ExternalNameChanged"
 	ReasonDeletionPolicyIgnored = "DeletionPolicyIgnored"
 )
@@ -63,6 +64,10 @@ func (r *Reporter) Changes(ctx context.Context, x *cluster.XR, v *model.Values) 
 			note += ". Its external resource stays"
 		}
 		r.event(x, corev1.EventTypeNormal, ReasonResourceDeleted, note)
+	}
+	for _, w := range v.Results.Copied {
+		r.event(x, corev1.EventTypeWarning, ReasonSecretCopied, fmt.Sprintf("Saved a copy of %s as %q, because it has the password of an orphaned "+
+			"external resource, and this XR may overwrite it. Delete the copy when no external resource needs it.", w.Object.Ref, w.Desired.GetName()))
 	}
 	for _, message := range v.Results.Abandoned {
 		r.event(x, corev1.EventTypeWarning, ReasonExternalNameChanged, message)

@@ -24,8 +24,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
-	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/cli"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
@@ -197,7 +195,7 @@ func (o *orphaner) pause(ctx context.Context, t tree) (waitsFor string, _ error)
 		case !stopped.Has(n.parent):
 			continue
 		case !n.isMarked() && !n.IsDeleting(): // PausePatch would resume a terminating root.
-			if err := o.patch(ctx, "pause", n, identity.PausePatch(true)); err != nil {
+			if err := o.patch(ctx, "pause", n, protection.PausePatch(true)); err != nil {
 				return "", err
 			}
 		case n.hasStopped():
@@ -287,15 +285,14 @@ func (o *orphaner) keep(ctx context.Context, n *node) error {
 			return nil
 		}
 		if n.parent.role == roleManaged {
-			return o.patch(ctx, "detach", n, identity.DetachSecretPatch(n.parent))
+			return o.patch(ctx, "detach", n, protection.DetachSecretPatch(n.parent.Unstructured, n.Unstructured))
 		}
-		name := n.GetAnnotations()[v1.AnnotationCompositionResourceName]
-		return o.patch(ctx, "detach", n, identity.DetachPatch(&model.Observation{Name: name, Object: n.Unstructured}))
+		return o.patch(ctx, "detach", n, protection.DetachPatch(n.Unstructured))
 	}
 	if !n.isAtRisk() && n.isMarked() {
 		return nil
 	}
-	body, err := identity.OrphanPatch(n.Unstructured)
+	body, err := protection.OrphanPatch(n.Unstructured)
 	if err != nil {
 		return err
 	}
@@ -341,7 +338,7 @@ func needsConfirmation(err error) bool {
 func (o *orphaner) deleteRoot(ctx context.Context, t tree) (string, error) {
 	root := t[0]
 	if root.IsDeleting() {
-		return "", o.patch(ctx, "resume", root, identity.PausePatch(true))
+		return "", o.patch(ctx, "resume", root, protection.PausePatch(true))
 	}
 	confirms := !protection.IsConfirmed(root)
 	if confirms {

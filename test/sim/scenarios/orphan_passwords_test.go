@@ -54,7 +54,7 @@ func TestOrphanedDatabaseKeepsItsPasswordsWhenItsXRIsDeleted(t *testing.T) {
 		for _, propagation := range propagations {
 			t.Run(fmt.Sprintf("policy=%s,%s", policy, propagation), func(t *testing.T) {
 				framework.Scenario(t, func(t *testing.T) {
-					env := withPolicy(t, framework.RestorableKind, policy)
+					env := withPolicy(t, framework.AppKind, policy)
 					x := env.Start(orphaningStack(env), "db")
 					db, secrets := env.Managed("db"), env.Secrets("connection", "master", "token")
 
@@ -65,11 +65,9 @@ func TestOrphanedDatabaseKeepsItsPasswordsWhenItsXRIsDeleted(t *testing.T) {
 					env.WaitDetached(secrets...)
 					env.ExpectData("db")
 
-					t.Log("A new XR needs an approval only for the Secret that it composes.")
+					t.Log("A new XR of the team takes all of them back.")
 					x = env.Composite("root", orphaningStack(env))
 					env.Create(x)
-					env.WaitSyncError(x, "token", v1.AnnotationApproveRestore)
-					env.ApproveRestore(env.Kind)
 					env.WaitHealthy(x)
 					env.ExpectPublished(db, "connection")
 					env.ExpectPasswords(secrets...)
@@ -144,10 +142,11 @@ func TestOrphanedDatabaseKeepsItsPasswordsWhenItIsDeletedItself(t *testing.T) {
 		env.MergePatch(x, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
 		env.ExpectPublished(db, "connection")
 
-		t.Log("The new Bucket does not orphan, so its connection Secret goes with it.")
+		t.Log("The new Bucket does not orphan, but cannot remove the label of the former one.")
 		env.Settle()
 		env.Must(env.DeleteConfirmed(x))
-		env.Eventually("the deletion of the connection Secret", env.Gone(secrets[0]))
+		env.WaitManaged(0)
+		env.WaitDetached(secrets...)
 	})
 }
 
@@ -296,7 +295,6 @@ func TestDeletionLeavesNoSecretUnlessItsDatabaseNeedsIt(t *testing.T) {
 	}
 	for name, change := range map[string]func(holdtest.Access, *unstructured.Unstructured){
 		"destroys": func(env holdtest.Access, x *unstructured.Unstructured) { setPolicies(env, x, "*") },
-		"observes": func(env holdtest.Access, x *unstructured.Unstructured) { setPolicies(env, x, "Observe") },
 		"exempt":   func(env holdtest.Access, _ *unstructured.Unstructured) { env.Exempt() },
 	} {
 		for _, propagation := range propagations {

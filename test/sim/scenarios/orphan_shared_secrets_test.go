@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -43,19 +44,26 @@ var sharingLayouts = map[string]func(env holdtest.Access, databases map[string]a
 	},
 }
 
-func waitKeepers(env holdtest.Access, secret *unstructured.Unstructured, count int) {
+// waitKeptFor waits until the Secret has the label, or has none if keeper is empty.
+func waitKeptFor(env holdtest.Access, secret *unstructured.Unstructured, keeper types.UID) {
 	env.T.Helper()
-	env.Eventually(fmt.Sprint(count, " keepers of the Secret"), func() (bool, string) {
-		keepers := xr.KeepersOf(env.Get(secret))
-		return len(keepers) == count, fmt.Sprint(keepers)
+	env.Eventually(fmt.Sprintf("the Secret to be kept for %q", keeper), func() (bool, string) {
+		got := xr.KeptFor(env.Get(secret))
+		return got == keeper, string(got)
 	})
+}
+
+// waitDestroying waits until the XR has seen that a database no longer orphans.
+func waitDestroying(env holdtest.Access, name string) {
+	env.T.Helper()
+	env.Eventually("the policy of "+name, env.HasField(env.Managed(name), []any{"*"}, "spec", "managementPolicies"))
+	env.Settle()
 }
 
 func TestSharedSecretStaysWithEachDatabaseThatWasOrphaned(t *testing.T) {
 	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, layout := range sharingLayouts {
-		// The label names only one of the databases, so each takes a turn.
 		for pruned, destroyed := range map[string]string{"db": "other", "other": "db"} {
 			t.Run(name+","+pruned, func(t *testing.T) {
 				framework.Scenario(t, func(t *testing.T) {
@@ -63,7 +71,7 @@ func TestSharedSecretStaysWithEachDatabaseThatWasOrphaned(t *testing.T) {
 					orphaning := func(name string) map[string]any { return holdtest.Orphaning(sharingReader(env, name)) }
 					x := env.Start(layout(env, map[string]any{"db": orphaning("db"), "other": orphaning("other")}), "db", "other")
 					secret := env.Secrets("password")[0]
-					waitKeepers(env, secret, 2)
+					waitKeptFor(env, secret, xr.KeptPermanently)
 
 					holder := x
 					if name == "in sibling XRs" {
@@ -73,7 +81,7 @@ func TestSharedSecretStaysWithEachDatabaseThatWasOrphaned(t *testing.T) {
 					env.Prune(holder, env.WaitHeld(holder, pruned+" Protected Orphans"))
 					env.WaitManaged(1)
 					env.Desire(x, layout(env, map[string]any{destroyed: sharingReader(env, destroyed)}))
-					waitKeepers(env, secret, 1)
+					waitDestroying(env, destroyed)
 
 					env.Must(env.DeleteConfirmed(x))
 					env.WaitDestroyed(destroyed)
@@ -114,23 +122,23 @@ func TestDesiredSecretStaysWithADatabaseThatAPruneOrphans(t *testing.T) {
 	}
 }
 
-func TestSecretIsDeletedWithTheSuccessorOfAnOrphanedDatabase(t *testing.T) {
+func TestSecretOutlastsTheSuccessorOfAnOrphanedDatabase(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.AppKind)
 		resources := sharingLayouts["in one XR"]
 		x := env.Start(resources(env, map[string]any{"db": holdtest.Orphaning(env.Reading("password"))}), "db")
 		secret := env.Secrets("password")[0]
-		waitKeepers(env, secret, 1)
+		waitKeptFor(env, secret, env.Managed("db").GetUID())
 		env.Desire(x, resources(env, map[string]any{}))
 		env.Prune(x, env.WaitHeld(x, "db Protected Orphans"))
 		env.WaitManaged(0)
 
 		env.Desire(x, resources(env, map[string]any{"db": env.Reading("password")}))
-		waitKeepers(env, secret, 0)
 		env.WaitManaged(1)
+		env.Settle()
 		env.Must(env.DeleteConfirmed(x))
 		env.WaitDestroyed("db")
-		env.WaitNoSecrets()
+		env.WaitDetached(secret)
 	})
 }
 
@@ -146,22 +154,22 @@ func TestSecretStaysWithTheOrphanedDatabaseOfAFormerRegion(t *testing.T) {
 		resources := sharingLayouts["in one XR"]
 		x := env.Start(resources(env, map[string]any{"db": holdtest.Orphaning(inRegion("east"))}))
 		secret := env.Secrets("password")[0]
-		waitKeepers(env, secret, 1)
+		waitKeptFor(env, secret, env.Managed("db").GetUID())
 		env.Desire(x, resources(env, map[string]any{}))
 		env.Prune(x, env.WaitHeld(x, "db Protected Orphans"))
 		env.WaitManaged(0)
 
 		env.Desire(x, resources(env, map[string]any{"db": holdtest.Orphaning(inRegion("west"))}))
-		waitKeepers(env, secret, 2)
+		waitKeptFor(env, secret, xr.KeptPermanently)
 		env.Desire(x, resources(env, map[string]any{"db": inRegion("west")}))
-		waitKeepers(env, secret, 1)
+		waitDestroying(env, "db")
 		env.Must(env.DeleteConfirmed(x))
 		env.WaitManaged(0)
 		env.WaitDetached(secret)
 	})
 }
 
-func TestSharedSecretIsDeletedWithItsLastDatabase(t *testing.T) {
+func TestSecretThatTwoDatabasesHaveNeededOutlastsThem(t *testing.T) {
 	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, layout := range sharingLayouts {
@@ -172,19 +180,20 @@ func TestSharedSecretIsDeletedWithItsLastDatabase(t *testing.T) {
 					"db": holdtest.Orphaning(sharingReader(env, "db")), "other": holdtest.Orphaning(sharingReader(env, "other")),
 				}), "db", "other")
 				secret := env.Secrets("password")[0]
-				waitKeepers(env, secret, 2)
+				waitKeptFor(env, secret, xr.KeptPermanently)
 
 				env.Desire(x, layout(env, map[string]any{"db": sharingReader(env, "db"), "other": sharingReader(env, "other")}))
-				waitKeepers(env, secret, 0)
+				waitDestroying(env, "db")
+				waitDestroying(env, "other")
 				env.Must(env.DeleteConfirmed(x))
 				env.WaitDestroyed("db", "other")
-				env.WaitNoSecrets()
+				env.WaitDetached(secret)
 			})
 		})
 	}
 }
 
-func TestRestoredDatabaseKeepsTheSecretOfItsParentOnlyWhileItOrphans(t *testing.T) {
+func TestRestoredDatabaseKeepsTheSecretOfItsParentPermanently(t *testing.T) {
 	label.Mark(t, label.Long)
 	t.Parallel()
 	for name, orphans := range map[string]bool{"orphans": true, "destroys": false} {
@@ -196,12 +205,12 @@ func TestRestoredDatabaseKeepsTheSecretOfItsParentOnlyWhileItOrphans(t *testing.
 				}
 				x := env.Start(resources(holdtest.Orphaning(env.Reading("password"))), "db")
 				secret := env.Secrets("password")[0]
-				waitKeepers(env, secret, 1)
+				waitKeptFor(env, secret, env.Managed("db").GetUID())
 				env.Restore(env.BackUpAndLose(x, env.Object(env.Kind, "child"), env.Managed("db"), secret))
 				env.ApproveRestore(env.Kind)
 				env.WaitHealthy(x)
 				secret = env.Secrets("password")[0]
-				env.Eventually("the label", env.HasField(secret, string(env.Managed("db").GetUID()), "metadata", "labels", xr.LabelKeptFor))
+				waitKeptFor(env, secret, xr.KeptPermanently)
 				if orphans {
 					env.Must(env.DeleteConfirmed(x))
 					env.WaitManaged(0)
@@ -210,10 +219,10 @@ func TestRestoredDatabaseKeepsTheSecretOfItsParentOnlyWhileItOrphans(t *testing.
 					return
 				}
 				env.Desire(x, resources(env.Reading("password")))
-				waitKeepers(env, secret, 0)
+				waitDestroying(env, "db")
 				env.Must(env.DeleteConfirmed(x))
 				env.WaitDestroyed("db")
-				env.WaitNoSecrets()
+				env.WaitDetached(secret)
 			})
 		})
 	}

@@ -11,12 +11,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/label"
 )
 
-func TestTakeoverOfASecretEndsOnlyTheEntryOfItsOwner(t *testing.T) {
+func TestSecretStaysWithItsReaderAfterItsWriterIsDestroyed(t *testing.T) {
 	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.NewAccess(t, framework.AppKind)
@@ -25,10 +26,10 @@ func TestTakeoverOfASecretEndsOnlyTheEntryOfItsOwner(t *testing.T) {
 		x := env.Start(map[string]any{"db": env.Instance("password")}, "db")
 		secret := env.Secrets("password")[0]
 		env.Desire(x, map[string]any{"db": env.Instance("password"), "other": other})
-		waitKeepers(env, secret, 1)
+		waitKeptFor(env, secret, env.Managed("other").GetUID())
 		env.Provider.Write("other", "rows of other")
 		env.Desire(x, map[string]any{"db": holdtest.Orphaning(env.Instance("password")), "other": other})
-		waitKeepers(env, secret, 2)
+		waitKeptFor(env, secret, xr.KeptPermanently)
 		env.WaitManaged(2)
 		env.Must(env.DeleteConfirmed(x))
 		env.WaitManaged(0)
@@ -57,7 +58,7 @@ func TestSecretWithOwnersInTwoXRsComesToRest(t *testing.T) {
 			"child", map[string]any{"other": holdtest.Orphaning(sharingReader(env, "other"))},
 		), "db", "other")
 		secret := env.Secrets("password")[0]
-		waitKeepers(env, secret, 2)
+		waitKeptFor(env, secret, xr.KeptPermanently)
 
 		other := env.Managed("other")
 		secret = env.Get(secret)

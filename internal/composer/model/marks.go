@@ -1,0 +1,59 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package model
+
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// Marked has the objects from which an XR decides on its Marks.
+type Marked struct {
+	Rules *protection.Rules
+	// Resources has the XR's objects, whatever controls them. Complete is true if it lacks none that may have data.
+	Resources []*Observation
+	Complete  bool
+	// Secrets has those that the XR's resources name, and the kept ones that it composes or keeps.
+	Secrets []UsedSecret
+	// Rivals has, by the UID of a protected resource, one outside the root XR that manages the same external resource.
+	Rivals map[types.UID]*Observation
+	// Err is set if Secrets or Rivals may be incomplete.
+	Err error
+	// Related lists the objects that were read.
+	Related []dependency.Reference
+	// EndsTeardown is true if a deleting XR is about to leave its resources to the garbage collector.
+	EndsTeardown bool
+}
+
+// A UsedSecret is a Secret, or a provider-kubernetes Object that deletes one.
+type UsedSecret struct {
+	*Observation
+
+	// Users has the XR's managed resources that name the Secret.
+	Users []*Observation
+	// Owners has the XRs and composed resources that own it or have created it. It is empty unless a label is missing.
+	Owners []*Observation
+}
+
+// Marks are what admission and the garbage collector must find when no reconcile precedes a deletion.
+type Marks struct {
+	ProtectedData xr.ProtectedData
+	// Labels mark the Secrets, the shared managed resources and the guarded resources.
+	Labels []Step
+	// Releases delete the resources that a hold has paused. They start only after all Labels have succeeded.
+	Releases []Step
+}
+
+// A Takeover is a kept Secret that an XR starts to use.
+type Takeover struct {
+	Secret *Observation
+	// Copy is nil unless the XR may overwrite data of which no copy exists.
+	Copy *unstructured.Unstructured
+	// Approved is true if the Secret is another team's, and an administrator has given it to the XR.
+	Approved bool
+}
