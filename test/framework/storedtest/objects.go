@@ -32,7 +32,12 @@ type Objects []*unstructured.Unstructured
 
 // OfKind returns the objects whose kind has one of the names.
 func (all Objects) OfKind(kinds ...string) Objects {
-	return slices.DeleteFunc(slices.Clone(all), func(o *unstructured.Unstructured) bool { return !slices.Contains(kinds, o.GetKind()) })
+	return all.Without(func(o *unstructured.Unstructured) bool { return !slices.Contains(kinds, o.GetKind()) })
+}
+
+// Without returns the objects for which omit is false.
+func (all Objects) Without(omit func(*unstructured.Unstructured) bool) Objects {
+	return slices.DeleteFunc(slices.Clone(all), omit)
 }
 
 // Named returns a copy of an object. It panics if the recording has none.
@@ -56,15 +61,15 @@ func (env *Env) recordObjects(installed map[string][]byte) {
 		}
 		object := &unstructured.Unstructured{}
 		env.Must(object.UnmarshalJSON(value))
-		if !HasPrivateKey(object) {
+		if !hasPrivateKey(object) {
 			recorded[key] = object
 		}
 	}
 	env.writeYAML(filepath.Join(env.dir, objectsFile), recorded)
 }
 
-// HasPrivateKey reports whether the object is a Secret that no recording has. The operator issues a new one.
-func HasPrivateKey(o *unstructured.Unstructured) bool {
+// hasPrivateKey reports whether the object is a Secret that no recording has. The operator issues a new one.
+func hasPrivateKey(o *unstructured.Unstructured) bool {
 	data, _ := o.Object["data"].(map[string]any)
 	return data[corev1.TLSPrivateKeyKey] != nil
 }

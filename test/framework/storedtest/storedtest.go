@@ -47,6 +47,7 @@ func Options() framework.Options {
 type Env struct {
 	*framework.Env
 
+	Function *functions.Server
 	Provider *buckettest.Provider
 	Registry *registry.Registry
 
@@ -54,12 +55,12 @@ type Env struct {
 }
 
 // New prepares the cluster for the recording in dir.
-func New(t *testing.T, dir string, function functions.Handler) *Env {
+func New(t *testing.T, dir string) *Env {
 	t.Helper()
 	env := &Env{Env: framework.New(t), Registry: registry.New(t), dir: dir}
 	env.Namespace = Namespace
 	env.Provider = buckettest.Start(env.Env)
-	env.ServeFunction(Function, function)
+	env.Function = env.ServeFunction(Function, Compose)
 	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: pkg.crossplane.io/v1beta1, kind: ImageConfig, metadata: {name: mirror},
 		spec: {matchImages: [{prefix: %s/}], rewriteImage: {prefix: "%s/"}}}`, Host, env.Registry.Host)})
 	return env
@@ -100,8 +101,8 @@ func (env *Env) Record(scenario func()) {
 	env.recordBuckets()
 }
 
-// Load restores the recording, and returns its objects. The caller then starts the operator.
-func (env *Env) Load() Objects {
+// Load restores the recording. The caller then starts the operator.
+func (env *Env) Load() Upgrade {
 	env.T.Helper()
 	ctx := env.T.Context()
 	// Both would delete an object whose owner is not loaded yet.
@@ -113,7 +114,9 @@ func (env *Env) Load() Objects {
 	env.Must(env.Cluster.Plane.RestartControllerManager(ctx))
 	env.Must(env.Cluster.RestartRBACManager(ctx))
 	env.waitForAccess(objects)
-	return objects
+	u := Upgrade{Env: env, Stored: objects}
+	u.loaded = u.inventory()
+	return u
 }
 
 func (env *Env) writeYAML(path string, value any) {

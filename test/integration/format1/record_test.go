@@ -8,29 +8,24 @@ package format1
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 	"github.com/crosswatch-io/crosswatch/test/framework/storedtest"
 )
 
-// TestRecord wrote the recording, and is the template for that of a later format.
+// TestRecord wrote the recording.
 func TestRecord(t *testing.T) {
-	if _, err := os.Stat(recording); err == nil {
-		t.Skip("a recording is never regenerated")
-	}
-	r := recorder{storedtest.New(t, recording, compose)}
+	storedtest.SkipIfRecorded(t, recording)
+	r := recorder{storedtest.New(t, recording)}
 	r.Record(func() {
 		r.installPackages()
 		r.createComposites()
@@ -44,11 +39,11 @@ type recorder struct{ *storedtest.Env }
 
 func (r recorder) installPackages() {
 	for _, name := range []string{"provider-queue", "platform"} {
-		content, err := os.ReadFile(input("package-" + name))
+		content, err := os.ReadFile(storedtest.Input("package-" + name))
 		r.Must(err)
 		r.Publish("acme/"+name+":v1.0.0", registry.Package(string(content)))
 	}
-	r.apply("platform")
+	r.Apply("platform")
 	provider := &pkgv1.Provider{}
 	provider.Name = "acme-provider-queue"
 	pkgtest.WaitHealthy(r.Env.Env, provider)
@@ -58,12 +53,12 @@ func (r recorder) installPackages() {
 }
 
 func (r recorder) createComposites() {
-	r.apply("composites")
+	r.Apply("composites")
 	for _, name := range []string{"shop", "held", "moved", "fleet-0", "fleet-1", "fleet-2"} {
-		r.waitHealthy(r.object("App", name))
+		r.WaitHealthy(r.Composite("App", name))
 	}
-	r.waitHealthy(r.object("ClusterApp", "network"))
-	r.waitHealthy(r.object("Team", "payments"))
+	r.WaitHealthy(r.Composite("ClusterApp", "network"))
+	r.WaitHealthy(r.Composite("Team", "payments"))
 	r.Eventually("the claim's password", func() (bool, string) {
 		data, _ := r.Field(r.PlainSecret("payments-connection", nil), "data").(map[string]any)
 		return data["db-password"] != nil, "none"
@@ -71,58 +66,36 @@ func (r recorder) createComposites() {
 }
 
 func (r recorder) omitResources() {
-	shop := r.object("App", "shop")
+	shop := r.Composite("App", "shop")
 	r.MergePatch(shop, `{"spec": {"omit": ["cache"]}}`)
-	held := r.object("App", "held")
+	held := r.Composite("App", "held")
 	r.MergePatch(held, `{"spec": {"omit": ["archive", "cache", "db", "password"]}}`)
 	r.waitDeletions(shop, xr.DeletionDone)
 	r.waitDeletions(held, xr.DeletionAwaitsPrune)
 }
 
 func (r recorder) declareMove() {
-	r.apply("move")
-	moved := r.object("App", "moved")
+	r.Apply("move")
+	moved := r.Composite("App", "moved")
 	r.Eventually("the move", func() (bool, string) {
 		isMoved := func(o *unstructured.Unstructured) bool {
 			return o.GetAnnotations()["crossplane.io/composition-resource-name"] == "database"
 		}
 		return slices.ContainsFunc(r.Provider.List(), isMoved), fmt.Sprint(r.Field(moved, "status"))
 	})
-	r.waitHealthy(moved)
+	r.WaitHealthy(moved)
 }
 
 // haltRollout leaves one XR that has passed its trial, one that has failed it, and one on the stable revision.
 func (r recorder) haltRollout() {
 	rollout := &rollouttest.Env{Env: r.Env.Env, Policy: rollouttest.Policy(r.Env.Env, "fleet", "fleet", "")}
-	r.apply("policy")
+	r.Apply("policy")
 	rollout.Wait(v1alpha1.ReasonRolloutComplete)
-	target := rollout.Retarget(func() { r.apply("release") })
+	target := rollout.Retarget(func() { r.Apply("release") })
 	rollout.Wait(v1alpha1.ReasonApprovalRequired)
 	r.Provider.Reject("size", "large")
 	rollout.Approve(target, 2)
 	rollout.Wait(v1alpha1.ReasonTooManyFailures)
-}
-
-func input(name string) string { return filepath.Join("testdata", "inputs", name+".yaml") }
-
-// apply retries until the kinds of the input are served.
-func (r recorder) apply(name string) {
-	r.Eventually("the input "+name, framework.Succeeds(func() error {
-		_, err := r.Cluster.Plane.Kubectl(r.T.Context(), "apply", "--server-side", "--filename", input(name))
-		return err
-	}))
-}
-
-func (r recorder) object(kind, name string) *unstructured.Unstructured {
-	return r.Object(schema.GroupVersionKind{Group: "platform.example.org", Version: "v1", Kind: kind}, name)
-}
-
-func (r recorder) waitHealthy(x *unstructured.Unstructured) {
-	r.WaitReady(x)
-	r.Eventually(x.GetName()+" to be healthy", func() (bool, string) {
-		c := r.Condition(x, "Healthy")
-		return c["status"] == "True", fmt.Sprint(c)
-	})
 }
 
 func (r recorder) waitDeletions(x *unstructured.Unstructured, state xr.DeletionState) {

@@ -39,26 +39,21 @@ var (
 	compositeKinds     = []string{"App", "ClusterApp", "XTeam"}
 )
 
-// An upgrade is a cluster on which this build has replaced the one that wrote the recording.
-type upgrade struct {
-	*storedtest.Env
-
-	stored storedtest.Objects
-}
+type upgrade struct{ storedtest.Upgrade }
 
 func TestOperatorKeepsWhatFormat1Stored(t *testing.T) {
-	u := upgrade{Env: storedtest.New(t, recording, compose)}
-	acceptRelease := u.Provider.Reject("size", "large") // This halted the rollout.
-	u.stored = u.Load()
-	inventory := u.inventory()
+	env := storedtest.New(t, recording)
+	acceptRelease := env.Provider.Reject("size", "large") // This halted the rollout.
+	u := upgrade{env.Load()}
 	u.StartShippedOperator()
 
 	t.Log("The upgrade changes only the records of places.")
-	u.waitReconciled()
-	u.expectObjects(u.stored)
-	u.expectNoAdditions(inventory)
-	u.expectBuckets()
-	u.expectStatuses()
+	u.waitPackages()
+	u.WaitReconciled(u.Stored.OfKind(compositeKinds...))
+	u.ExpectObjects(u.Stored)
+	u.ExpectNoAdditions()
+	u.ExpectBuckets()
+	u.ExpectStatuses(u.Stored, keptFields)
 	u.expectPlaces()
 	u.expectProtection()
 	if t.Failed() {
@@ -73,28 +68,22 @@ func TestOperatorKeepsWhatFormat1Stored(t *testing.T) {
 
 	t.Log("All else is still unchanged.")
 	u.Settle()
-	u.expectObjects(slices.DeleteFunc(slices.Clone(u.stored), isChangedByFinishing))
-	u.expectIntact(slices.DeleteFunc(slices.Clone(u.stored), isPruned))
-	u.expectNoAdditions(inventory)
-	u.expectBuckets(heldCache, heldDatabase)
+	u.ExpectObjects(u.Stored.Without(isChangedByFinishing))
+	u.ExpectIntact(u.Stored.Without(isPruned))
+	u.ExpectNoAdditions()
+	u.ExpectBuckets(heldCache, heldDatabase)
 }
 
-// waitReconciled waits for new evidence, because the stored conditions already report success.
-func (u upgrade) waitReconciled() {
+func (u upgrade) waitPackages() {
 	for _, kind := range []*pkgv1.PackageKind{pkgv1.Providers, pkgv1.Configurations} {
-		for _, stored := range u.stored.OfKind(kind.Name) {
+		for _, stored := range u.Stored.OfKind(kind.Name) {
 			u.waitPackage(kind, stored.GetName())
 		}
 	}
-	for _, x := range u.stored.OfKind(compositeKinds...) {
-		u.Reconcile(x.DeepCopy())
-		u.WaitReady(x)
-	}
-	u.Provider.Poll()
-	u.Settle()
 }
 
-// waitPackage relies on the registry's address, which differs from that in the recording.
+// waitPackage waits for a new pull, because the stored conditions already report success. It relies on the
+// registry's address, which differs from that in the recording.
 func (u upgrade) waitPackage(kind *pkgv1.PackageKind, name string) {
 	p := kind.NewPackage()
 	p.SetName(name)
@@ -109,25 +98,25 @@ func (u upgrade) waitPackage(kind *pkgv1.PackageKind, name string) {
 
 // expectProtection checks that admission still denies the deletions that would lose data.
 func (u upgrade) expectProtection() {
-	u.ExpectDeletionDenied(u.stored.Named("App", "shop"))
-	u.ExpectDeletionDenied(u.stored.Named("Team", "payments"))
-	u.ExpectDeletionDenied(u.stored.Named("Bucket", heldDatabase))
+	u.ExpectDeletionDenied(u.Stored.Named("App", "shop"))
+	u.ExpectDeletionDenied(u.Stored.Named("Team", "payments"))
+	u.ExpectDeletionDenied(u.Stored.Named("Bucket", heldDatabase))
 	u.Eventually("the Usage to protect its ConfigMap", func() (bool, string) {
-		err := u.Client.Delete(u.T.Context(), u.stored.Named("ConfigMap", "shop-settings"), client.DryRunAll)
+		err := u.Client.Delete(u.T.Context(), u.Stored.Named("ConfigMap", "shop-settings"), client.DryRunAll)
 		message := fmt.Sprint(err)
-		return strings.Contains(message, u.stored.OfKind("Usage")[0].GetName()), message
+		return strings.Contains(message, u.Stored.OfKind("Usage")[0].GetName()), message
 	})
 }
 
 func (u upgrade) finishRollout() {
 	u.Provider.Poll()
-	u.WaitCondition(u.stored.Named("App", "fleet-1"), commonv1.TypeHealthy, "True", "ResourcesHealthy")
-	rollout := &rollouttest.Env{Env: u.Env.Env, Policy: u.stored.Named(v1alpha1.KindRolloutPolicy, "fleet")}
+	u.WaitCondition(u.Stored.Named("App", "fleet-1"), commonv1.TypeHealthy, "True", "ResourcesHealthy")
+	rollout := &rollouttest.Env{Env: u.Env.Env, Policy: u.Stored.Named(v1alpha1.KindRolloutPolicy, "fleet")}
 	rollout.Resume()
 	if status := rollout.Wait(v1alpha1.ReasonRolloutComplete); status.StableRevision != targetRevision {
 		u.T.Errorf("the stable revision is %s, want %s", status.StableRevision, targetRevision)
 	}
-	for _, bucket := range u.stored.OfKind("Bucket") {
+	for _, bucket := range u.Stored.OfKind("Bucket") {
 		if isInFleet(bucket) {
 			u.Eventually("the release to reach "+bucket.GetName(), u.HasField(bucket, "large", "status", "atProvider", "size"))
 		}
@@ -135,22 +124,22 @@ func (u upgrade) finishRollout() {
 }
 
 func (u upgrade) pruneHold() {
-	holdtest.Fixture{Env: u.Env.Env}.Prune(u.stored.Named("App", "held"), holdID)
+	holdtest.Fixture{Env: u.Env.Env}.Prune(u.Stored.Named("App", "held"), holdID)
 }
 
 func (u upgrade) waitPruned() {
-	for _, o := range u.stored {
+	for _, o := range u.Stored {
 		if isPruned(o) {
 			u.Eventually(o.GetName()+" to be pruned", u.Gone(o))
 		}
 	}
-	holdtest.Fixture{Env: u.Env.Env}.WaitHeld(u.stored.Named("App", "held"))
+	holdtest.Fixture{Env: u.Env.Env}.WaitHeld(u.Stored.Named("App", "held"))
 
 	// The bucket of the orphaned resource stays, so its passwords must outlive their former owner.
 	for _, name := range heldArchiveSecrets {
-		stored := u.stored.Named("Secret", name)
+		stored := u.Stored.Named("Secret", name)
 		live := u.Get(stored)
-		u.expectEqual(stored, "content", contentOf(stored), contentOf(live))
+		u.ExpectEqual(stored, "content", storedtest.ContentOf(stored), storedtest.ContentOf(live))
 		if owners := live.GetOwnerReferences(); len(owners) > 0 {
 			u.T.Errorf("Secret %s is still owned by %v", name, owners)
 		}

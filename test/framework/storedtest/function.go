@@ -1,9 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build ci
-
-package format1
+package storedtest
 
 import (
 	"crypto/rand"
@@ -17,10 +15,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-// compose is the function of the recorded Compositions, so its behavior cannot change. It composes the
+// Compose is the function of the recorded Compositions, so its behavior cannot change. It composes the
 // resources of its input, except those in the XR's spec.omit, and passes on their passwords. A Secret gets
 // the observed password, or else a new one.
-func compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+func Compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	var input struct{ Resources map[string]map[string]any }
 	if err := respond.Input(req, &input); err != nil {
 		return nil, err

@@ -1,9 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build ci
-
-package format1
+package storedtest
 
 import (
 	"maps"
@@ -16,9 +14,48 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/crosswatch-io/crosswatch/test/framework/storedtest"
 )
+
+// CompositeFields returns the status fields of XRs and claims that all formats have, and that outlast a restart.
+func CompositeFields() []string {
+	return []string{
+		"crosswatch.deletions", "crosswatch.healthLostAt", "crosswatch.protectedData", "crosswatch.revision",
+		"deletionHolds", "crossplane.deletionPolicy",
+	}
+}
+
+// An Upgrade is a cluster on which this build replaces the one that wrote the recording.
+type Upgrade struct {
+	*Env
+
+	// Stored has the objects of the recording.
+	Stored Objects
+
+	loaded sets.Set[string] // the inventory before the operator starts
+}
+
+// WaitReconciled waits for a new reconcile of each XR, because the stored conditions already report success.
+func (u Upgrade) WaitReconciled(xrs Objects) {
+	for _, x := range xrs {
+		u.Reconcile(x.DeepCopy())
+		u.WaitReady(x)
+	}
+	u.Provider.Poll()
+	u.Settle()
+}
+
+// ExpectStatuses compares status fields, which are given by kind. It compares them as JSON, so that a reader
+// that loses a field cannot hide the loss. A build that migrates a field must assert its new value instead.
+func (u Upgrade) ExpectStatuses(objects Objects, fields map[string][]string) {
+	for _, stored := range objects {
+		for _, field := range fields[stored.GetKind()] {
+			path := strings.Split("status."+field, ".")
+			want, _, err := unstructured.NestedFieldNoCopy(stored.Object, path...)
+			u.Must(err)
+			u.ExpectEqual(stored, "status."+field, want, u.Field(stored, path...))
+		}
+	}
+}
 
 // isGenerated reports whether each build generates the object's content for itself.
 func isGenerated(kind schema.GroupVersionKind) bool {
@@ -26,8 +63,8 @@ func isGenerated(kind schema.GroupVersionKind) bool {
 	return slices.Contains(groups, kind.Group) || slices.Contains([]string{"Service", "ServiceAccount", "DependencyWatchStatus"}, kind.Kind)
 }
 
-// expectIntact checks that the objects were neither deleted nor recreated.
-func (u upgrade) expectIntact(objects storedtest.Objects) {
+// ExpectIntact checks that the objects were neither deleted nor recreated.
+func (u Upgrade) ExpectIntact(objects Objects) {
 	for _, stored := range objects {
 		if ok, observed := u.Intact(stored, stored.GetUID())(); !ok {
 			u.T.Errorf("%s %s", stored.GetKind(), observed)
@@ -35,20 +72,20 @@ func (u upgrade) expectIntact(objects storedtest.Objects) {
 	}
 }
 
-// expectObjects checks that the objects are intact, and the same in all but their status.
-func (u upgrade) expectObjects(objects storedtest.Objects) {
-	u.expectIntact(objects)
+// ExpectObjects checks that the objects are intact, and the same in all but their status.
+func (u Upgrade) ExpectObjects(objects Objects) {
+	u.ExpectIntact(objects)
 	for _, stored := range objects {
 		live := u.Get(stored)
-		u.expectEqual(stored, "owners", stored.GetOwnerReferences(), live.GetOwnerReferences())
-		u.expectEqual(stored, "appliers", appliersOf(stored), appliersOf(live))
+		u.ExpectEqual(stored, "owners", stored.GetOwnerReferences(), live.GetOwnerReferences())
+		u.ExpectEqual(stored, "appliers", appliersOf(stored), appliersOf(live))
 		if isGenerated(stored.GroupVersionKind()) {
 			continue
 		}
-		u.expectEqual(stored, "finalizers", stored.GetFinalizers(), live.GetFinalizers())
+		u.ExpectEqual(stored, "finalizers", stored.GetFinalizers(), live.GetFinalizers())
 		u.expectEntries(stored, "labels", stored.GetLabels(), live.GetLabels())
 		u.expectEntries(stored, "annotations", stored.GetAnnotations(), live.GetAnnotations())
-		u.expectEqual(stored, "content", contentOf(stored), contentOf(live))
+		u.ExpectEqual(stored, "content", ContentOf(stored), ContentOf(live))
 	}
 }
 
@@ -63,8 +100,9 @@ func appliersOf(o *unstructured.Unstructured) []string {
 	return sets.List(names)
 }
 
-// contentOf omits the endpoint of a connection Secret, which is a temporary directory of the provider.
-func contentOf(o *unstructured.Unstructured) map[string]any {
+// ContentOf returns an object without its metadata and status. It also omits the endpoint of a connection
+// Secret, which is a temporary directory of the provider.
+func ContentOf(o *unstructured.Unstructured) map[string]any {
 	content := o.DeepCopy().Object
 	delete(content, "metadata")
 	delete(content, "status")
@@ -73,14 +111,15 @@ func contentOf(o *unstructured.Unstructured) map[string]any {
 }
 
 // expectEntries allows additional entries.
-func (u upgrade) expectEntries(o *unstructured.Unstructured, what string, stored, live map[string]string) {
+func (u Upgrade) expectEntries(o *unstructured.Unstructured, what string, stored, live map[string]string) {
 	u.T.Helper()
 	for _, key := range slices.Sorted(maps.Keys(stored)) {
-		u.expectEqual(o, what+"["+key+"]", stored[key], live[key])
+		u.ExpectEqual(o, what+"["+key+"]", stored[key], live[key])
 	}
 }
 
-func (u upgrade) expectEqual(o *unstructured.Unstructured, what string, stored, live any) {
+// ExpectEqual reports a difference in the named part of an object.
+func (u Upgrade) ExpectEqual(o *unstructured.Unstructured, what string, stored, live any) {
 	u.T.Helper()
 	if diff := cmp.Diff(stored, live); diff != "" {
 		u.T.Errorf("%s %s: %s (-stored +live):\n%s", o.GetKind(), o.GetName(), what, diff)
@@ -88,9 +127,9 @@ func (u upgrade) expectEqual(o *unstructured.Unstructured, what string, stored, 
 }
 
 // inventory names all objects of the recorded kinds. It omits the operator's certificates, which are not recorded.
-func (u upgrade) inventory() sets.Set[string] {
+func (u Upgrade) inventory() sets.Set[string] {
 	kinds := sets.New[schema.GroupVersionKind]()
-	for _, o := range u.stored {
+	for _, o := range u.Stored {
 		kinds.Insert(o.GroupVersionKind())
 	}
 	names := sets.New[string]()
@@ -102,7 +141,7 @@ func (u upgrade) inventory() sets.Set[string] {
 		list.SetGroupVersionKind(kind)
 		u.Must(u.Client.List(u.T.Context(), list))
 		for _, o := range list.Items {
-			if !storedtest.HasPrivateKey(&o) {
+			if !hasPrivateKey(&o) {
 				names.Insert(kind.Kind + " " + client.ObjectKeyFromObject(&o).String())
 			}
 		}
@@ -110,16 +149,16 @@ func (u upgrade) inventory() sets.Set[string] {
 	return names
 }
 
-// expectNoAdditions finds a new revision, and a second object for one resource.
-func (u upgrade) expectNoAdditions(before sets.Set[string]) {
-	if added := u.inventory().Difference(before); added.Len() > 0 {
+// ExpectNoAdditions finds a new revision, and a second object for one resource.
+func (u Upgrade) ExpectNoAdditions() {
+	if added := u.inventory().Difference(u.loaded); added.Len() > 0 {
 		u.T.Errorf("the operator created %s", strings.Join(sets.List(added), ", "))
 	}
 }
 
-// expectBuckets checks that the provider has destroyed exactly the named buckets, and that the others have
+// ExpectBuckets checks that the provider has destroyed exactly the named buckets, and that the others have
 // their data and passwords.
-func (u upgrade) expectBuckets(destroyed ...string) {
+func (u Upgrade) ExpectBuckets(destroyed ...string) {
 	u.Provider.Poll()
 	if got := u.Provider.Destroyed(); !sets.New(got...).Equal(sets.New(destroyed...)) {
 		u.T.Errorf("the provider destroyed %q, want %q", got, destroyed)
