@@ -6,6 +6,8 @@ package storedtest
 import (
 	"path/filepath"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
@@ -33,11 +35,14 @@ func (env *Env) Bucket(name string) Bucket {
 }
 
 // recordBuckets first writes data to each bucket, so that a recreated one differs.
-func (env *Env) recordBuckets() {
+func (env *Env) recordBuckets(orphans []string) {
 	env.T.Helper()
-	buckets := map[string]Bucket{}
+	names := sets.New(orphans...)
 	for _, managed := range env.Provider.List() {
-		name := managed.GetAnnotations()[v1.AnnotationExternalName]
+		names.Insert(managed.GetAnnotations()[v1.AnnotationExternalName])
+	}
+	buckets := map[string]Bucket{}
+	for name := range names {
 		env.Provider.Write(name, "rows of "+name)
 		buckets[name] = env.Bucket(name)
 	}

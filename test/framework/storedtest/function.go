@@ -6,9 +6,10 @@ package storedtest
 import (
 	"crypto/rand"
 	"encoding/base64"
+	"errors"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -16,21 +17,24 @@ import (
 )
 
 // Compose is the function of the recorded Compositions, so its behavior cannot change. It composes the
-// resources of its input, except those in the XR's spec.omit, and passes on their passwords. A Secret gets
-// the observed password, or else a new one.
+// resources of its input, or else of the XR's spec.resources, except those in spec.omit, and passes on their
+// passwords. A Secret gets the observed password, or else a new one.
 func Compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-	var input struct{ Resources map[string]map[string]any }
-	if err := respond.Input(req, &input); err != nil {
+	var input, spec struct {
+		Resources map[string]map[string]any `json:"resources"`
+		Omit      []string                  `json:"omit"`
+	}
+	fields, _ := respond.Observed(req)["spec"].(map[string]any)
+	if err := errors.Join(respond.Input(req, &input), runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &spec)); err != nil {
 		return nil, err
 	}
-	omitted, _, err := unstructured.NestedStringSlice(respond.Observed(req), "spec", "omit")
-	if err != nil {
-		return nil, err
+	if input.Resources == nil {
+		input.Resources = spec.Resources
 	}
 	rsp := respond.To(req)
 	respond.TTL(rsp, framework.SDKTTL)
 	for name, desired := range input.Resources {
-		if slices.Contains(omitted, name) {
+		if slices.Contains(spec.Omit, name) {
 			continue
 		}
 		if desired["kind"] == "Secret" {

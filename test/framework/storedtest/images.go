@@ -33,6 +33,9 @@ func (env *Env) Publish(path string, image imagev1.Image) {
 
 func (env *Env) loadImages() {
 	env.T.Helper()
+	if env.lacks(imagesDir) {
+		return
+	}
 	index, err := layout.ImageIndexFromPath(filepath.Join(env.dir, imagesDir))
 	env.Must(err)
 	manifest, err := index.IndexManifest()

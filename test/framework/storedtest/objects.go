@@ -23,7 +23,7 @@ import (
 const objectsFile = "objects.yaml"
 
 // unrecordedKeys matches what expires, what Kubernetes derives, and the webhook configurations, which have
-// the address of the recording process.
+// the address of the recording process; see webhooksFile.
 var unrecordedKeys = regexp.MustCompile(`^/registry/(events|leases|masterleases|ranges|ipaddresses|apiregistration\.k8s\.io|` +
 	`validatingwebhookconfigurations|mutatingwebhookconfigurations)/|^/registry/serviceaccounts/[^/]+/default$`)
 

@@ -3,19 +3,24 @@
 
 // Package storedtest records what one build of the operator has stored, and starts a later build on it.
 //
-// A recording is a directory with the objects from etcd, the buckets behind them and the images of their
-// packages. A cluster can serve only one test, which calls [Env.Record] or [Env.Load].
+// A recording is a directory with the objects from etcd, the buckets behind them, the images of their
+// packages and the webhooks. A cluster can serve only one test, which calls [Env.Record] or [Env.Load].
 package storedtest
 
 import (
+	"errors"
 	"net"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
@@ -28,7 +33,7 @@ import (
 const (
 	// Namespace has the namespaced objects. The inputs of a recording create it.
 	Namespace = "team-a"
-	// Function is the Function that the Compositions call.
+	// Function is the Function that the Compositions and Operations call.
 	Function = "declared"
 	// Host is the registry that the packages name. An ImageConfig redirects it to Env.Registry.
 	Host = "registry.example.org"
@@ -52,15 +57,25 @@ type Env struct {
 	Registry *registry.Registry
 
 	dir string
+	// The operator serves its webhooks at webhookAddress, and the API server calls them at webhookURL.
+	webhookAddress, webhookURL string
 }
 
 // New prepares the cluster for the recording in dir.
 func New(t *testing.T, dir string) *Env {
 	t.Helper()
 	env := &Env{Env: framework.New(t), Registry: registry.New(t), dir: dir}
+	address, err := controlplane.FreeAddress(t.Context())
+	env.Must(err)
+	_, port, err := net.SplitHostPort(address)
+	env.Must(err)
+	env.webhookAddress, env.webhookURL = address, "https://localhost:"+port
 	env.Namespace = Namespace
 	env.Provider = buckettest.Start(env.Env)
 	env.Function = env.ServeFunction(Function, Compose)
+	revision := &pkgv1.FunctionRevision{Name: Function + "-1"}
+	capable := client.RawPatch(types.MergePatchType, []byte(`{"status": {"capabilities": ["composition", "operation"]}}`))
+	env.Must(env.Client.Status().Patch(t.Context(), revision, capable))
 	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: pkg.crossplane.io/v1beta1, kind: ImageConfig, metadata: {name: mirror},
 		spec: {matchImages: [{prefix: %s/}], rewriteImage: {prefix: "%s/"}}}`, Host, env.Registry.Host)})
 	return env
@@ -70,18 +85,14 @@ func New(t *testing.T, dir string) *Env {
 // trusted registry CA and the log level.
 func (env *Env) StartShippedOperator() {
 	env.T.Helper()
-	address, err := controlplane.FreeAddress(env.T.Context())
-	env.Must(err)
-	_, port, err := net.SplitHostPort(address)
-	env.Must(err)
 	ca, err := registry.WriteCA(env.T.TempDir())
 	env.Must(err)
 	operator := env.StartOperator(func(o *app.Options, _ *rest.Config) {
 		*o = app.NewOptions()
 		o.HealthProbeBindAddress = "0"
 		o.LogLevel = app.LogLevelError
-		o.WebhookBindAddress = address
-		o.WebhookURL = "https://localhost:" + port
+		o.WebhookBindAddress = env.webhookAddress
+		o.WebhookURL = env.webhookURL
 		o.Registry.CABundlePath = ca
 	})
 	// The operator must stop before the ImageConfig is deleted, or it would pull from Host.
@@ -89,7 +100,8 @@ func (env *Env) StartShippedOperator() {
 }
 
 // Record starts the operator, calls scenario, and writes all that has been created since to the directory.
-func (env *Env) Record(scenario func()) {
+// orphans names the buckets that the scenario leaves without a managed resource.
+func (env *Env) Record(scenario func(), orphans ...string) {
 	env.T.Helper()
 	installed, err := env.Cluster.Plane.ReadEtcd(env.T.Context())
 	env.Must(err)
@@ -98,7 +110,8 @@ func (env *Env) Record(scenario func()) {
 	scenario()
 	env.Settle()
 	env.recordObjects(installed)
-	env.recordBuckets()
+	env.recordBuckets(orphans)
+	env.recordWebhooks()
 }
 
 // Load restores the recording. The caller then starts the operator.
@@ -111,12 +124,19 @@ func (env *Env) Load() Upgrade {
 	env.loadImages()
 	env.loadBuckets()
 	objects := env.loadObjects()
+	env.loadWebhooks()
 	env.Must(env.Cluster.Plane.RestartControllerManager(ctx))
 	env.Must(env.Cluster.RestartRBACManager(ctx))
 	env.waitForAccess(objects)
 	u := Upgrade{Env: env, Stored: objects}
 	u.loaded = u.inventory()
 	return u
+}
+
+// lacks reports whether the recording has no file or directory of the name.
+func (env *Env) lacks(name string) bool {
+	_, err := os.Stat(filepath.Join(env.dir, name))
+	return errors.Is(err, os.ErrNotExist)
 }
 
 func (env *Env) writeYAML(path string, value any) {
