@@ -300,7 +300,7 @@ ci-integration: build controlplane ## Part of make test-ci: the other integratio
 
 # Go starts the packages in this order, and the first two take the longest.
 ci-e2e: build controlplane ## Part of make test-ci: the end-to-end tests, the stored formats and the image builder.
-	$(call run-real-tests,./test/e2e/install ./test/e2e/plugin ./test/e2e/... ./test/integration/format1 ./hack/image,$(CI_TAGS) $(call skip-main,test/e2e))
+	$(call run-real-tests,./test/e2e/install ./test/e2e/plugin ./test/e2e/... ./test/integration/format1 ./test/integration/format2 ./hack/image,$(CI_TAGS) $(call skip-main,test/e2e))
 
 ci-real-scenarios: controlplane ## Part of make test-ci: scenarios on a real server.
 	SERVER=real ONLY_LABELS=real $(call run-real-tests,./test/sim/safety ./test/sim/scenarios)
