@@ -26,6 +26,38 @@ func TestSecretUses(t *testing.T) {
 	}
 }
 
+func TestNamedSecrets(t *testing.T) {
+	t.Parallel()
+	const spec = `, spec: {
+  forProvider: {
+    passwordSecretRef: {namespace: b, name: password}, keyRef: {namespace: b, name: key}, localSecretRef: {name: local},
+    users: [{auth: [{secretRef: {namespace: b, name: nested}, passwordsSecretRef: [{namespace: c, name: listed}, text]}]}],
+    tokenSecretRefs: [{namespace: b, name: plural}, {namespace: b, name: "a; b"}, {namespace: b}, {namespace: b, name: 1}]},
+  initProvider: {passwordSecretRef: {namespace: b, name: password}, initialSecretRef: {namespace: b, name: initial}},
+  writeConnectionSecretToRef: {namespace: b, name: connection}}`
+	for metadata, want := range map[string]string{
+		"{}":             "[b/password b/plural c/listed b/nested b/initial b/connection]",
+		"{namespace: a}": "[a/local a/password a/plural a/text a/listed a/nested a/initial a/connection]",
+	} {
+		if got := fmt.Sprint(NamedSecrets(object(t, bucket+", metadata: "+metadata+spec))); got != want {
+			t.Errorf("metadata %s: got %s, want %s", metadata, got, want)
+		}
+	}
+}
+
+func TestOwnsSecret(t *testing.T) {
+	t.Parallel()
+	mr := object(t, bucket+", metadata: {uid: mr}")
+	for owners, want := range map[string]bool{
+		"{uid: mr}": true, "{uid: mr, controller: true}": true, "{uid: other}, {uid: mr}": true,
+		"": false, "{uid: other}": false, "{uid: mr}, {uid: other, controller: true}": false,
+	} {
+		if got := OwnsSecret(mr, object(t, "metadata: {ownerReferences: ["+owners+"]}")); got != want {
+			t.Errorf("owners [%s]: got %t, want %t", owners, got, want)
+		}
+	}
+}
+
 func TestGeneratedSecret(t *testing.T) {
 	t.Parallel()
 	const external = "apiVersion: external-secrets.io/v1, kind: ExternalSecret, "

@@ -19,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
-	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -69,9 +68,9 @@ func (c *command) describeReferrers(ctx context.Context, top *unstructured.Unstr
 		if obj.GetDeletionTimestamp() != nil || isDestroyed(r.rows[obj.GetUID()].HeldResource) {
 			continue
 		}
-		for _, ref := range protection.References(obj) {
+		for _, ref := range referencesOf(obj) {
 			for _, target := range destroyed {
-				if ref.MayName(obj, target.ObjectID) {
+				if ref.mayName(obj, target.ObjectID) {
 					lines = append(lines, fmt.Sprintf("%s: %s names %s", nameOf(xr.IDOf(obj)), ref.Path, nameOf(target.ObjectID)))
 				}
 			}

@@ -64,7 +64,8 @@ func (c *checker) reportKeptSecrets(mr *unstructured.Unstructured) {
 		if composer := c.parents[objectKey{secretKind.GroupKind(), secret}]; composer != nil {
 			c.add(finding.Info, checkProtection, composer.object,
 				"These XRs compose a Secret that an orphaning managed resource names. Crosswatch keeps that Secret when the XR is deleted.",
-				"Before you create such an XR again, delete the Secret, or annotate the XRD with "+v1.AnnotationApproveRestore+".")
+				"A new XR in the same namespace takes it back. To start with a new password, delete it. For a cluster-scoped XR without a claim, annotate the XRD with "+
+					v1.AnnotationApproveRestore+".")
 		}
 	}
 }

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package protection
+package prune
 
 import (
 	"cmp"
@@ -11,34 +11,35 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// A Reference is an object's name in a field of an MR's spec whose key ends in "Ref" or "Refs".
-type Reference struct {
+// A reference is an object's name in a field of a managed resource's spec whose key ends in "Ref" or "Refs".
+type reference struct {
 	// Path has the keys that lead to the field, without list indexes, as in "spec.forProvider.keyRef".
 	Path string
 	// Namespace is empty unless the field has one.
 	Namespace, Name string
 }
 
-// References returns the references at any depth of an MR's spec, in a stable order. It returns nil
+// referencesOf returns the references at any depth of a managed resource's spec, in a stable order. It returns nil
 // for any other object.
-func References(obj *unstructured.Unstructured) []Reference {
-	if !IsManaged(obj) {
+func referencesOf(obj *unstructured.Unstructured) []reference {
+	if !protection.IsManaged(obj) {
 		return nil
 	}
 	return referencesIn("spec", obj.Object["spec"])
 }
 
-func referencesIn(path string, value any) (refs []Reference) {
+func referencesIn(path string, value any) (refs []reference) {
 	switch value := value.(type) {
 	case []any:
 		for _, item := range value {
 			refs = append(refs, referencesIn(path, item)...)
 		}
 	case map[string]any:
-		ref := Reference{Path: path}
+		ref := reference{Path: path}
 		ref.Namespace, _ = value["namespace"].(string)
 		ref.Name, _ = value["name"].(string)
 		if ref.Name != "" && ref.endsIn("Ref") {
@@ -52,19 +53,19 @@ func referencesIn(path string, value any) (refs []Reference) {
 }
 
 // endsIn also accepts the plural.
-func (r Reference) endsIn(suffix string) bool {
+func (r reference) endsIn(suffix string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(r.Path, "s"), suffix)
 }
 
-// MayName reports whether this reference of the MR can mean the target. Most references have no
+// mayName reports whether this reference of the managed resource can mean the target. Most references have no
 // kind, so any object with the name matches, unless the field is known to name another kind.
-func (r Reference) MayName(mr *unstructured.Unstructured, target xr.ObjectID) bool {
+func (r reference) mayName(mr *unstructured.Unstructured, target xr.ObjectID) bool {
 	namespace := cmp.Or(r.Namespace, mr.GetNamespace())
 	isElsewhere := namespace != "" && target.Namespace != "" && namespace != target.Namespace
 	switch {
 	case r.Name != target.Name || isElsewhere:
 		return false
-	case secretField.MatchString(r.Path), r.endsIn("." + connectionField):
+	case slices.ContainsFunc(protection.SecretUses(mr), func(use protection.SecretUse) bool { return use.Path == r.Path+".name" }):
 		return strings.HasSuffix(target.Kind, "Secret")
 	case r.endsIn(".providerConfigRef"):
 		return strings.HasSuffix(target.Kind, "ProviderConfig")
