@@ -38,7 +38,11 @@ func mark(ctx context.Context, r *Request, endsTeardown bool) error {
 	in := observe.Marked(ctx, r.Client, &v.Job, &r.Values)
 	in.EndsTeardown = endsTeardown
 	marks := plan.Marks(&v.Job, in)
-	results, err := execute.Marks(ctx, r.Client, v, marks)
+	v.Plan.Removals = marks.Labels
+	results, err := execute.Removals(ctx, r.Client, v)
+	if v.Plan.Removals = marks.Releases; err == nil && !results.CacheStale {
+		_, err = execute.Removals(ctx, r.Client, v)
+	}
 	m := &r.marking
 	m.last, m.data = in, marks.ProtectedData
 	m.unsettled = m.unsettled || in.Err != nil || len(marks.Labels) > 0

@@ -72,7 +72,7 @@ func DetachPatch(obj *unstructured.Unstructured) map[string]any {
 // provider's reconcile in progress can restore the owner reference.
 func DetachSecretPatch(mr, secret *unstructured.Unstructured) map[string]any {
 	labels := map[string]any{xr.LabelKeptFor: string(xr.KeptAlsoFor(xr.KeptFor(secret), mr.GetUID())), xr.LabelLeftover: "true"}
-	if team := xr.TeamOf(mr); team != "" {
+	if team := mr.GetLabels()[v1.LabelClaimNamespace]; team != "" { // A namespaced XR adds its own team.
 		labels[v1.LabelClaimNamespace] = team
 	}
 	return detachPatch(string(mr.GetUID()), labels)

@@ -71,20 +71,6 @@ func Removals(ctx context.Context, c *cluster.Client, v *model.Values) (model.Re
 	return e.results, errors.Join(append(e.errs, err)...)
 }
 
-// Marks writes the marks of the XR in v.
-func Marks(ctx context.Context, c *cluster.Client, v *model.Values, marks model.Marks) (model.Results, error) {
-	e := &executor{client: c, values: v}
-	for _, step := range marks.Labels {
-		e.runStep(ctx, step)
-	}
-	if len(e.errs) == 0 && !e.results.CacheStale {
-		for _, step := range marks.Releases {
-			e.runStep(ctx, step)
-		}
-	}
-	return e.results, errors.Join(e.errs...)
-}
-
 // afterApply returns the latest version of the object that this reconcile has received.
 func (e *executor) afterApply(o *model.Observation) *model.Observation {
 	for _, res := range e.results.Resources {

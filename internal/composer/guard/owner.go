@@ -39,21 +39,15 @@ func (e Existing) CheckProof(otherwise string) error {
 		return nil
 	case e.IsForeign(e.Object):
 		return e.checkPredecessor(metav1.GetControllerOfNoCopy(e.Object))
-	case e.WasComposed():
-		return nil // The owner reference was removed.
-	case e.IsKeptForTeam():
+	case e.WasComposed(), e.IsKeptForTeam(), e.Restore.Granted:
 		return nil
-	case e.isLeaving():
-		return fmt.Errorf("waiting for %s, which a former XR has composed, to be deleted: if it stays, check its finalizers and its remaining owners", e.Ref)
+	case e.Object.GetDeletionTimestamp() != nil:
+		return fmt.Errorf("waiting for the deletion of %s, which a former XR has composed: if it does not finish, check its finalizers", e.Ref)
+	case protectionv1beta1.IsUsage(e.Ref.GVK.GroupKind()) && len(e.Object.GetOwnerReferences()) > 0:
+		// The garbage collector removes a deleted XR from the owners of a Usage, and deletes that with its using object.
+		return fmt.Errorf("waiting for the deletion of %s, which a former XR has composed: to adopt it instead, remove its owner references", e.Ref)
 	}
 	return e.Restore.Require(e.Ref.String()+", which has no controller,", otherwise)
-}
-
-// isLeaving reports whether an object without a controller is being deleted, or is a Usage that is deleted with its
-// using object. The garbage collector removes a deleted XR from the owners of such a Usage.
-func (e Existing) isLeaving() bool {
-	isOwnedUsage := protectionv1beta1.IsUsage(e.Ref.GVK.GroupKind()) && len(e.Object.GetOwnerReferences()) > 0
-	return !e.Restore.Granted && (e.Object.GetDeletionTimestamp() != nil || isOwnedUsage)
 }
 
 // WasComposed reports whether the XR is known to have composed the object under its current UID.

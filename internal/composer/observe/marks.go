@@ -47,13 +47,16 @@ type markReader struct {
 	job   *model.Job
 	state model.State
 	out   model.Marked
-	// own has the resources that the XR controls.
+	// own has the resources that the XR controls, and its connection Secret.
 	own []*model.Observation
 }
 
 // readResources skips the objects that it cannot read, which must not block the XR's deletion.
 func (s *markReader) readResources(ctx context.Context, v *model.Values) error {
 	known := s.addKnown(v)
+	if published := &v.Observed.ConnectionSecret; published.Object != nil {
+		s.own = append(s.own, published)
+	}
 	if checkLimit(s.job) != nil {
 		return nil //nolint:nilerr // The observe stage reports it.
 	}

@@ -52,7 +52,8 @@ func (o *observer) observeTakeovers(ctx context.Context) error {
 			before = secretUses(existing.Object)
 		}
 		for _, use := range secretUses(res.Object) {
-			isNew := !slices.Contains(before, use) || !use.writes && xr.TeamOf(existing.Object) != xr.TeamOf(o.XR.Unstructured)
+			// If the XR's team changes, a Secret that the resource writes follows its owner. One that it reads may have none.
+			isNew := !slices.Contains(before, use) || !use.writes && existing.Object.GetLabels()[v1.LabelClaimNamespace] != o.XR.GetLabels()[v1.LabelClaimNamespace]
 			if !isNew || res.Err != nil || use.name.Namespace == "" {
 				continue
 			}

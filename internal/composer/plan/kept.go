@@ -28,7 +28,7 @@ func (m *marker) labelSecret(s model.UsedSecret) []model.Step {
 	labels, annotations := xr.KeptMigration(s.Object)
 	keeper := m.keeperOf(s)
 	setIfChanged(labels, xr.LabelKeptFor, string(xr.KeptFor(s.Object)), string(keeper))
-	if protection.IsSecret(s.Object) && keeper+xr.KeptFor(s.Object) != "" {
+	if protection.IsSecret(s.Object) && (keeper != "" || protection.IsKept(s.Object)) {
 		setIfChanged(labels, v1.LabelClaimNamespace, s.Object.GetLabels()[v1.LabelClaimNamespace], m.teamOf(s.Object, keeper))
 		m.markLeftover(s, keeper, labels, annotations)
 	}
@@ -102,7 +102,7 @@ func (m *marker) teamOf(secret *unstructured.Unstructured, keeper types.UID) str
 		return ""
 	case xr.Of(secret).IsComposed() && stored != "":
 		return stored
-	case xr.KeptFor(secret) == "", hasAllOwners:
+	case xr.KeptFor(secret) == "", hasAllOwners, stored == "" && len(owners) == 0 && m.own[keeper] != nil:
 		return xr.TeamOf(m.XR.Unstructured)
 	}
 	return stored
