@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
@@ -86,13 +87,12 @@ func (c *Composer) Compose(ctx context.Context, r *Request) (err error) {
 	if err := checkTurn(ctx, r); err != nil {
 		return err
 	}
-	// The plan has not seen the new marks. The events of those writes enqueue the XR.
-	postponed := r.marking.unsettled && len(v.Plan.Removals) > 0
-	if postponed {
-		v.Plan.Removals = nil
+	planned := len(v.Plan.Removals)
+	if r.marking.unsettled { // The plan has not seen the new labels. The events of those writes enqueue the XR.
+		v.Plan.Removals = slices.DeleteFunc(v.Plan.Removals, model.Step.Removes)
 	}
 	v.Results, err = execute.Plan(ctx, r.Client, c.Limiter, v)
-	v.Results.Postponed = v.Results.Postponed || postponed
+	v.Results.Postponed = v.Results.Postponed || len(v.Plan.Removals) < planned
 	return v.Desired.Pipeline.Secrets.Error(err)
 }
 

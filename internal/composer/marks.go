@@ -23,7 +23,7 @@ type marking struct {
 	// last is the input of the last call, or nil, and data is the XR's protected data.
 	last *model.Marked
 	data xr.ProtectedData
-	// unsettled is true if a call has found a mark to write, or has failed.
+	// unsettled is true if a call has found one of the Labels to write, or could not read.
 	unsettled bool
 	wrote     []dependency.Write
 }
@@ -38,7 +38,7 @@ func mark(ctx context.Context, r *Request, endsTeardown bool) error {
 	in := observe.Marked(ctx, r.Client, &v.Job, &r.Values)
 	in.EndsTeardown = endsTeardown
 	marks := plan.Marks(&v.Job, in)
-	v.Plan.Removals = marks.Labels
+	v.Plan.Removals = append(marks.Labels, marks.Guards...)
 	results, err := execute.Removals(ctx, r.Client, v)
 	if v.Plan.Removals = marks.Releases; err == nil && !results.CacheStale {
 		_, err = execute.Removals(ctx, r.Client, v)

@@ -24,8 +24,13 @@ import (
 
 const connectionField = "writeConnectionSecretToRef"
 
-// secretField matches passwordSecretRef and existingSecret, but not secretIdRef or secretStoreRef.
-var secretField = regexp.MustCompile(`[sS](ecret|ECRET)(?i:s?(keyref|refs?|names?)?)$`)
+var secretField = regexp.MustCompile(`(?i)secrets?(keyref|refs?|names?)?$`)
+
+// isSecretField matches passwordSecretRef and existingSecret, but not secretIdRef or secretStoreRef. Each reconcile
+// calls it for every field, so most keys must not reach the regular expression.
+func isSecretField(key string) bool {
+	return (strings.Contains(key, "ecret") || strings.Contains(key, "ECRET")) && secretField.MatchString(key)
+}
 
 // A SecretUse is a value in an object's spec that may name a Secret. Its namespace is empty if it is unknown.
 type SecretUse struct {
@@ -38,8 +43,12 @@ type SecretUse struct {
 // IsConnection reports whether the object writes its connection details to the Secret.
 func (u SecretUse) IsConnection() bool { return u.Path == "spec."+connectionField+".name" }
 
+// IsReference is false for a value such as that of clientSecret, which may be a password. No request or message may
+// contain it unless a Secret has that name.
+func (u SecretUse) IsReference() bool { return strings.HasSuffix(u.Path, ".name") }
+
 // SecretUses defines which Secrets an object of any kind names: each valid name in or below a secretField, or
-// beside the kind Secret. The result is sorted. It is user input, and can include a value that is no name.
+// beside the kind Secret. The result is sorted, and is user input.
 func SecretUses(obj *unstructured.Unstructured) []SecretUse {
 	uses := secretUses([]string{"spec"}, obj.Object["spec"], obj.GetNamespace(), false)
 	if name, ok := ConnectionSecret(obj); ok {
@@ -68,7 +77,7 @@ func secretUses(path []string, value any, namespace string, namesSecret bool) (f
 		for key, field := range value {
 			isTypedName := key == "name" && value["kind"] == "Secret"
 			if key != "key" && key != "namespace" && key != connectionField {
-				found = append(found, secretUses(append(path, key), field, namespace, namesSecret || isTypedName || secretField.MatchString(key))...)
+				found = append(found, secretUses(append(path, key), field, namespace, namesSecret || isTypedName || isSecretField(key))...)
 			}
 		}
 	}
@@ -88,11 +97,10 @@ func ManagedSecretUses(mr *unstructured.Unstructured) []SecretUse {
 	return uses
 }
 
-// NamedSecrets returns each Secret in ManagedSecretUses whose namespace is known. The caller must check OwnsSecret
-// before it changes one.
+// NamedSecrets returns each Secret that an MR names and could own. The caller must check OwnsSecret before it changes one.
 func NamedSecrets(mr *unstructured.Unstructured) (secrets []types.NamespacedName) {
 	for _, use := range ManagedSecretUses(mr) {
-		if use.Namespace != "" && !slices.Contains(secrets, use.NamespacedName) {
+		if use.IsReference() && use.Namespace != "" && !slices.Contains(secrets, use.NamespacedName) {
 			secrets = append(secrets, use.NamespacedName)
 		}
 	}

@@ -37,7 +37,7 @@ func TestNamedSecrets(t *testing.T) {
   writeConnectionSecretToRef: {namespace: b, name: connection}}`
 	for metadata, want := range map[string]string{
 		"{}":             "[b/password b/plural c/listed b/nested b/initial b/connection]",
-		"{namespace: a}": "[a/local a/password a/plural a/text a/listed a/nested a/initial a/connection]",
+		"{namespace: a}": "[a/local a/password a/plural a/listed a/nested a/initial a/connection]",
 	} {
 		if got := fmt.Sprint(NamedSecrets(object(t, bucket+", metadata: "+metadata+spec))); got != want {
 			t.Errorf("metadata %s: got %s, want %s", metadata, got, want)

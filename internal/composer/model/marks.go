@@ -43,10 +43,9 @@ type UsedSecret struct {
 // Marks are what admission and the garbage collector must find when no reconcile precedes a deletion.
 type Marks struct {
 	ProtectedData xr.ProtectedData
-	// Labels mark the Secrets, the shared managed resources and the guarded resources.
-	Labels []Step
-	// Releases delete the resources that a hold has paused. They start only after all Labels have succeeded.
-	Releases []Step
+	// Labels mark the Secrets and the shared managed resources, and Guards the resources of a Pipeline teardown.
+	// Releases delete the resources that a hold has paused, once all of those have succeeded.
+	Labels, Guards, Releases []Step
 }
 
 // A Takeover is a kept Secret that an XR starts to use.

@@ -140,6 +140,11 @@ type Step struct {
 // DetachesSecrets reports whether the step is the last preparation for the deletion of an orphaned managed resource.
 func (s Step) DetachesSecrets() bool { return len(s.Writes) > 0 && s.Writes[0].Op == DetachSecret }
 
+// Removes reports whether the step deletes or detaches an object.
+func (s Step) Removes() bool {
+	return slices.ContainsFunc(s.Writes, func(w Write) bool { return w.Op == Delete || w.Op == Detach || w.Op == DetachSecret })
+}
+
 // A Write is one request.
 type Write struct {
 	Op     Op

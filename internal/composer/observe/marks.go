@@ -9,7 +9,6 @@ import (
 	"errors"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
@@ -75,8 +74,7 @@ func (s *markReader) readResources(ctx context.Context, v *model.Values) error {
 			failure = err
 		}
 		if o != nil {
-			failure = cmp.Or(s.refresh(ctx, o), failure)
-			s.add(o)
+			failure = cmp.Or(s.addLatest(ctx, o), failure)
 		}
 	}
 	s.out.Complete = complete && s.client.Budget.Err() == nil // An outline does not show all data.
@@ -118,15 +116,21 @@ func (s *markReader) add(o *model.Observation) {
 	}
 }
 
-// refresh reads a resource of a deleting XR from the API server if its marks cannot be corrected later. A user
-// often sets it to orphan just before the deletion, and that deletion may have removed its owner.
-func (s *markReader) refresh(ctx context.Context, o *model.Observation) (err error) {
-	if !s.job.XR.IsDeleting() || len(protection.ManagedSecretUses(o.Object)) == 0 && !xr.IsPausedByHold(o.Object) {
+// addLatest reads a resource of a deleting XR from the API server if its marks cannot be corrected later. A user
+// often sets it to orphan just before the deletion, and that deletion may have removed its owner. If that read finds
+// nothing, the cached version may only add labels.
+func (s *markReader) addLatest(ctx context.Context, o *model.Observation) error {
+	isPaused := xr.IsPausedByHold(o.Object)
+	if !s.job.XR.IsDeleting() || len(protection.ManagedSecretUses(o.Object)) == 0 && !isPaused {
+		s.add(o)
 		return nil
 	}
-	var live *unstructured.Unstructured
-	if live, err = s.live(ctx, o.Ref, o.Resource); live != nil {
-		o.Object = live
+	live, err := s.live(ctx, o.Ref, o.Resource)
+	if err != nil && isPaused {
+		return err
 	}
-	return err
+	if o.Object = cmp.Or(live, o.Object); live != nil || protection.Orphans(o.Object) {
+		s.add(o)
+	}
+	return nil
 }

@@ -101,11 +101,14 @@ func (s *markReader) addSecret(ctx context.Context, name types.NamespacedName, u
 			keeper = xr.KeptAlsoFor(keeper, o.Object.GetUID())
 		}
 	}
+	isReferenced := len(declarers) > 0 || slices.ContainsFunc(users, func(o *model.Observation) bool {
+		return keeper != "" && slices.Contains(protection.NamedSecrets(o.Object), name)
+	})
 	objects := slices.DeleteFunc(declarers, func(o *model.Observation) bool { return protection.IsSecret(o.Object) })
 	for _, o := range objects {
 		s.out.Secrets = append(s.out.Secrets, model.UsedSecret{Observation: o, Users: users})
 	}
-	secret, err := s.readSecret(ctx, name, keeper != "", s.job.XR.IsDeleting())
+	secret, err := s.readSecret(ctx, name, keeper != "" && isReferenced, s.job.XR.IsDeleting())
 	if secret == nil {
 		return err
 	}

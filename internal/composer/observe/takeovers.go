@@ -22,22 +22,19 @@ import (
 
 // A secretUse is a Secret that a resource names, and whether the resource or its controller writes that Secret.
 type secretUse struct {
-	name             types.NamespacedName
-	writes, declares bool
+	name                          types.NamespacedName
+	writes, declares, mayBeAValue bool
 }
 
 func secretUses(obj *unstructured.Unstructured) (uses []secretUse) {
 	if name, ok := protection.DeclaredSecret(obj); ok {
 		uses = append(uses, secretUse{name: name, writes: !protection.IsObserver(obj), declares: true})
 	}
-	generated, generates := protection.GeneratedSecret(obj)
-	if generates {
-		uses = append(uses, secretUse{name: generated, writes: true})
+	if name, ok := protection.GeneratedSecret(obj); ok {
+		uses = append(uses, secretUse{name: name, writes: true})
 	}
-	for _, name := range protection.NamedSecrets(obj) {
-		if name != generated {
-			uses = append(uses, secretUse{name: name})
-		}
+	for _, use := range slices.DeleteFunc(protection.ManagedSecretUses(obj), protection.SecretUse.IsConnection) {
+		uses = append(uses, secretUse{name: use.NamespacedName, mayBeAValue: !use.IsReference()})
 	}
 	return uses
 }
@@ -52,18 +49,18 @@ func (o *observer) observeTakeovers(ctx context.Context) error {
 			before = secretUses(existing.Object)
 		}
 		for _, use := range secretUses(res.Object) {
-			// If the XR's team changes, a Secret that the resource writes follows its owner. One that it reads may have none.
-			isNew := !slices.Contains(before, use) || !use.writes && existing.Object.GetLabels()[v1.LabelClaimNamespace] != o.XR.GetLabels()[v1.LabelClaimNamespace]
-			if !isNew || res.Err != nil || use.name.Namespace == "" {
+			isNew := !slices.Contains(before, use)
+			// A provider takes a connection Secret whenever that loses its controller.
+			if !isNew && (!use.writes || use.declares) || res.Err != nil || use.name.Namespace == "" {
 				continue
 			}
-			if err := o.observeTakeover(ctx, use, existing); err != nil {
+			if err := o.observeTakeover(ctx, use, existing, isNew); err != nil {
 				return fmt.Errorf("resource %q: %w", res.Name, err)
 			}
 		}
 	}
 	if own := o.ConnectionSecret.Object; own != nil && own.GetAnnotations()[v1.AnnotationDetached] != "" {
-		return o.observeTakeover(ctx, secretUse{name: client.ObjectKeyFromObject(own), writes: true, declares: true}, nil)
+		return o.observeTakeover(ctx, secretUse{name: client.ObjectKeyFromObject(own), writes: true, declares: true}, nil, true)
 	}
 	return nil
 }
@@ -74,32 +71,39 @@ func (o *observer) isEstablished(existing *model.Observation) bool {
 }
 
 // observeTakeover adds a Secret if it is kept. user is nil if the resource has yet to be created.
-func (o *observer) observeTakeover(ctx context.Context, use secretUse, user *model.Observation) error {
-	secret, err := o.readSecret(ctx, use.name, !o.job.IsPreview(), false)
-	if secret == nil || xr.KeptFor(secret.Object) == "" {
+func (o *observer) observeTakeover(ctx context.Context, use secretUse, user *model.Observation, isNew bool) error {
+	secret, err := o.readSecret(ctx, use.name, isNew && !use.mayBeAValue && !o.job.IsPreview(), false)
+	if secret == nil || !protection.IsKept(secret.Object) {
 		return err
 	}
-	if use.declares && metav1.GetControllerOfNoCopy(secret.Object) != nil || user != nil && protection.OwnsSecret(user.Object, secret.Object) {
-		return nil // The XR cannot take the Secret, or has it already.
+	isControlled := metav1.GetControllerOfNoCopy(secret.Object) != nil
+	if o.Controls(secret.Object) || use.declares && isControlled {
+		return nil // The XR has the Secret already, or cannot take it.
 	}
+	team, newTeam := secret.Object.GetLabels()[v1.LabelClaimNamespace], xr.TeamOf(o.XR.Unstructured)
 	takeover := model.Takeover{Secret: secret}
-	if existing := (guard.Existing{State: &o.State, Ref: secret.Ref, Object: secret.Object}); existing.NeedsApproval(use.writes) {
-		// A team may share a Secret on purpose, until its owners are being deleted.
+	owns := user != nil && protection.OwnsSecret(user.Object, secret.Object)
+	switch {
+	case owns:
+		takeover.Approved = team != "" && newTeam != "" && team != newTeam
+	case isNew && (guard.Existing{State: &o.State, Object: secret.Object}).NeedsApproval(use.writes):
 		owners, err := o.readOwners(ctx, secret.Object)
-		if err != nil || !use.writes && slices.ContainsFunc(owners, func(owner *model.Observation) bool { return !owner.IsTerminating() }) {
+		if err != nil {
 			return err
 		}
-		if err := o.Restore.Require(secret.Ref.String()+", which has the password of an orphaned external resource,", "use another name"); err != nil {
-			return err
-		}
-		takeover.Approved = true
+		// A team may share a Secret on purpose, until its owners are being deleted.
+		takeover.Approved = use.writes || !slices.ContainsFunc(owners, func(owner *model.Observation) bool { return !owner.IsTerminating() })
 	}
-	if use.writes && secret.Object.Object["data"] != nil && !o.job.IsPreview() {
-		saved := protection.CopyOf(secret.Object, xr.TeamOf(o.XR.Unstructured))
+	if takeover.Approved {
+		team = newTeam
+		err = o.Restore.Require(secret.Ref.String()+", which has the password of an orphaned external resource,", "use another name")
+	}
+	if overwrites := use.writes && !owns && (isNew || isControlled); overwrites && secret.Object.Object["data"] != nil && !o.job.IsPreview() {
+		saved := protection.CopyOf(secret.Object, team)
 		if found, _ := o.read(ctx, model.ReferenceTo(saved)); found == nil { // The creation reports an error.
 			takeover.Copy = saved
 		}
 	}
 	o.Takeovers = append(o.Takeovers, takeover)
-	return nil
+	return err
 }

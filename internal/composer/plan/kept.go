@@ -91,18 +91,20 @@ func (m *marker) isUnderRoot(s model.UsedSecret) bool {
 		xr.Of(s.Object).IsComposed() && hasSameRoot(s.Observation) || slices.ContainsFunc(s.Owners, hasSameRoot)
 }
 
-// teamOf returns the team's label of a Secret that is or was kept. A later change, as when a claim binds the XR,
-// needs all owners, so that two XRs do not overwrite each other's value. The apply of a composed Secret has priority.
+// teamOf returns the team's label of a Secret that is or was kept. Without an approval, it changes only with the team
+// of the XR, as when a claim binds that. This needs all owners, so that two XRs do not overwrite each other's value.
 func (m *marker) teamOf(secret *unstructured.Unstructured, keeper types.UID) string {
 	labels, owners := secret.GetLabels(), secret.GetOwnerReferences()
-	stored := labels[v1.LabelClaimNamespace]
-	hasAllOwners := len(owners) > 0 && !slices.ContainsFunc(owners, func(o metav1.OwnerReference) bool { return !m.isOwn(o.UID) })
+	stored, mr := labels[v1.LabelClaimNamespace], m.own[keeper]
+	hasAllOwners := !slices.ContainsFunc(owners, func(o metav1.OwnerReference) bool { return !m.isOwn(o.UID) })
 	switch {
 	case keeper == "" && labels[v1.LabelClaimName] == "":
 		return ""
-	case xr.Of(secret).IsComposed() && stored != "":
+	case xr.Of(secret).IsComposed() && stored != "": // Its apply has priority.
 		return stored
-	case xr.KeptFor(secret) == "", hasAllOwners, stored == "" && len(owners) == 0 && m.own[keeper] != nil:
+	case xr.KeptFor(secret) == "",
+		hasAllOwners && stored == "" && (len(owners) > 0 || mr != nil),
+		hasAllOwners && len(owners) > 0 && mr != nil && m.stays(mr):
 		return xr.TeamOf(m.XR.Unstructured)
 	}
 	return stored
@@ -133,11 +135,10 @@ func (m *marker) markLeftover(s model.UsedSecret, keeper types.UID, labels, anno
 
 // stays reports whether nothing is about to delete the XR and, unless it is nil, one of its resources.
 func (m *marker) stays(o *model.Observation) bool {
-	if m.XR.IsDeleting() || xr.IsPausedByHold(m.XR.Unstructured) {
-		return false
+	isLeaving := func(obj *unstructured.Unstructured) bool {
+		return obj.GetDeletionTimestamp() != nil || xr.IsPausedByHold(obj)
 	}
-	isListed := func(d xr.Deletion) bool { return d.UID == o.Object.GetUID() }
-	return o == nil || !o.IsTerminating() && !xr.IsPausedByHold(o.Object) && !slices.ContainsFunc(m.XR.Records().Deletions, isListed)
+	return !isLeaving(m.XR.Unstructured) && (o == nil || !isLeaving(o.Object))
 }
 
 // takeovers saves the kept Secrets that the applies may overwrite, and gives the approved ones to the XR's team.

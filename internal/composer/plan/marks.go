@@ -31,10 +31,9 @@ func Marks(job *model.Job, in *model.Marked) model.Marks {
 	if in.Err != nil {
 		return marks
 	}
-	var guards []model.Step // They change any version of an object, so they follow the other writes.
 	releases := in.EndsTeardown && m.XR.HasFinalizer(v1.FinalizerComposite) && !m.XR.HasFinalizer(metav1.FinalizerOrphanDependents)
 	for _, o := range in.Resources {
-		guards = append(guards, m.labelGuarded(o)...)
+		marks.Guards = append(marks.Guards, m.labelGuarded(o)...)
 		if !m.Controls(o.Object) {
 			continue
 		}
@@ -47,7 +46,6 @@ func Marks(job *model.Job, in *model.Marked) model.Marks {
 	for _, secret := range in.Secrets {
 		marks.Labels = append(marks.Labels, m.labelSecret(secret)...)
 	}
-	marks.Labels = append(marks.Labels, guards...)
 	return marks
 }
 

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -82,7 +83,7 @@ func TestMarks(t *testing.T) {
 		}
 		x := parse(t, "{apiVersion: example.org/v1, kind: App, metadata: {namespace: team, name: shop, uid: shop, %s}}", c.xr)
 		marks := Marks(&model.Job{XR: xr.Of(x.Object), Guarded: c.guarded}, in)
-		if got, want := describeWrites(append(marks.Labels, marks.Releases...)), abbreviations.Replace(c.want); got != want {
+		if got, want := describeWrites(slices.Concat(marks.Labels, marks.Guards, marks.Releases)), abbreviations.Replace(c.want); got != want {
 			t.Errorf("the database %s: got %s, want %s", name, got, want)
 		}
 		if hasData := c.xr == "" && c.policy != "Observe"; (marks.ProtectedData.Count == 1) != hasData {

@@ -80,7 +80,7 @@ func secretMovesOf(old *model.Observation, successor *model.Resource) (moves []s
 	}
 	kept := protection.NamedSecrets(old.Object)
 	for _, to := range protection.ManagedSecretUses(successor.Object) {
-		if from := former[to.Path]; from.Namespace != "" && to.Namespace != "" && !slices.Contains(kept, to.NamespacedName) {
+		if from := former[to.Path]; to.IsReference() && from.Namespace != "" && to.Namespace != "" && !slices.Contains(kept, to.NamespacedName) {
 			moves = append(moves, secretMove{old: old, successor: successor, from: from, to: to.NamespacedName})
 		}
 	}

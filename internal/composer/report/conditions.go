@@ -192,9 +192,8 @@ func rescueCommand(r model.Applied, spec map[string]any, v *model.Values) string
 	if secret.Name != "" && slices.ContainsFunc(v.Observed.Composed, hasDetails) {
 		command = fmt.Sprintf(`kubectl patch secret/%s -n %s --type=merge -p '{"metadata":{"ownerReferences":null}}' && %s`, secret.Name, secret.Namespace, command)
 	}
-	for _, other := range protection.ManagedSecretUses(r.Object) {
-		// Only a reference can name a generated Secret. Any other value may be a password.
-		if other.NamespacedName != secret && other.Namespace != "" && strings.HasSuffix(other.Path, "Ref.name") {
+	for _, other := range protection.NamedSecrets(r.Object) {
+		if other != secret {
 			command = fmt.Sprintf(`kubectl patch secret/%s -n %s -p '{"metadata":{"ownerReferences":[{"$patch":"delete","uid":%q}]}}'; %s`,
 				other.Name, other.Namespace, r.Object.GetUID(), command)
 		}

@@ -60,8 +60,8 @@ func pipelineSetsExternalName(mr *unstructured.Unstructured) bool {
 
 // reportKeptSecrets reports the XRs that compose a Secret which an orphaning managed resource names.
 func (c *checker) reportKeptSecrets(mr *unstructured.Unstructured) {
-	for _, secret := range protection.NamedSecrets(mr) {
-		if composer := c.parents[objectKey{secretKind.GroupKind(), secret}]; composer != nil {
+	for _, secret := range protection.ManagedSecretUses(mr) {
+		if composer := c.parents[objectKey{secretKind.GroupKind(), secret.NamespacedName}]; composer != nil {
 			c.add(finding.Info, checkProtection, composer.object,
 				"These XRs compose a Secret that an orphaning managed resource names. Crosswatch keeps that Secret when the XR is deleted.",
 				"A new XR in the same namespace takes it back. To start with a new password, delete it. For a cluster-scoped XR without a claim, annotate the XRD with "+
