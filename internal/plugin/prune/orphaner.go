@@ -54,8 +54,8 @@ type orphaner struct {
 	trees []tree
 	// pending has the trees whose roots the operator is not deleting yet.
 	pending []tree
-	// used has the objects of the Usages in the trees, as of preflight.
-	used sets.Set[usedObject]
+	// usages has the object that each Usage in the trees protects, as of preflight or the start of the round.
+	usages usageGraph
 }
 
 // A step is idempotent. It returns "" when it is done, or else the text to follow "Waiting for".
@@ -148,6 +148,7 @@ func (o *orphaner) advance(ctx context.Context) (string, error) {
 			o.pending = append(o.pending, t)
 		}
 	}
+	o.usages = usagesIn(o.pending)
 	for _, run := range []treeStep{o.pause, o.pausePublishers, o.skipTeardowns, o.deleteUsages, o.keepAll, o.awaitAdmission, o.deleteRoot} {
 		if waitsFor, err := o.runOnAll(ctx, run); waitsFor != "" || err != nil {
 			return waitsFor, err
@@ -242,9 +243,17 @@ func (o *orphaner) skipTeardowns(ctx context.Context, t tree) (string, error) {
 
 // deleteUsages deletes the composed Usages, which could block the deletion of the tree. It first
 // removes the composite label, with which a Usage would wait until its using object is gone, and
-// replayDeletion, which could delete the used object.
+// replayDeletion, which could delete the used object. A Usage that another Usage in the trees protects
+// is left for a later round.
 func (o *orphaner) deleteUsages(ctx context.Context, t tree) (waitsFor string, _ error) {
 	for _, n := range t.with(roleUsage) {
+		waitsFor = "the operator to remove the composed Usages"
+		if o.usages.protects(n) {
+			continue
+		}
+		if err := o.checkUsages(ctx, n); err != nil {
+			return "", err
+		}
 		replays, _, _ := unstructured.NestedBool(n.Object, "spec", "replayDeletion")
 		if replays || n.GetLabels()[v1.LabelComposite] != "" {
 			body := object{"metadata": object{"labels": object{v1.LabelComposite: nil}}, "spec": object{"replayDeletion": nil}}
@@ -257,7 +266,6 @@ func (o *orphaner) deleteUsages(ctx context.Context, t tree) (waitsFor string, _
 				return "", err
 			}
 		}
-		waitsFor = "the operator to remove the composed Usages"
 	}
 	return waitsFor, nil
 }

@@ -11,27 +11,19 @@ import (
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/gitops"
+	kubeusage "github.com/crosswatch-io/crosswatch/internal/kube/usage"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-type usedObject struct{ kind, name string }
-
 // preflight returns an error if the command could not finish for one of the trees. It changes nothing.
 func (o *orphaner) preflight(ctx context.Context) error {
-	o.used = sets.New[usedObject]()
-	for _, usage := range slices.Concat(o.trees...).with(roleUsage) {
-		kind, _, _ := unstructured.NestedString(usage.Object, "spec", "of", "kind")
-		name, _, _ := unstructured.NestedString(usage.Object, "spec", "of", "resourceRef", "name")
-		o.used.Insert(usedObject{kind, name})
-	}
+	o.usages = usagesIn(o.trees)
 	errs := make([]error, len(o.trees))
 	forEach(ctx, len(o.trees), func(i int) {
 		if errs[i] = o.checkTree(ctx, o.trees[i]); errs[i] != nil && len(o.trees) > 1 {
@@ -115,15 +107,17 @@ func (o *orphaner) checkIsRoot(ctx context.Context, n *node) error {
 	return err
 }
 
-// checkUsages refuses to delete an object that only Usages outside the trees protect.
+// checkUsages refuses to delete an object that only Usages outside the trees protect, or a Usage in a cycle.
 func (o *orphaner) checkUsages(ctx context.Context, n *node) error {
-	isUsed := func(obj metav1.Object) bool { return obj.GetLabels()[protectionv1beta1.LabelInUse] == "true" }
-	if n.role == roleOther || !isUsed(n) || o.used.Has(usedObject{n.GetKind(), n.GetName()}) {
+	if o.usages.isInCycle(n) {
+		return fmt.Errorf("%s is in a cycle of Usages, so none of them can be deleted: change spec.of of one of them in its Composition", n)
+	}
+	if n.role == roleOther || !kubeusage.IsLabeled(n) || o.usages.protects(n) {
 		return nil
 	}
 	// A Usage that an earlier run deleted may have removed the label while the tree was read.
 	obj, err := o.get(ctx, n.id())
-	if obj == nil || !isUsed(obj) {
+	if obj == nil || !kubeusage.IsLabeled(obj) {
 		return err
 	}
 	return fmt.Errorf("%s has the label %s of a Usage that is not composed with it: delete that Usage first", n, protectionv1beta1.LabelInUse)
