@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strconv"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,7 +21,7 @@ import (
 )
 
 // The rule in this file is published in docs/protect/safeguards.md. For the admission policy,
-// consent.CompositeValidation repeats DeniedData and its message in CEL.
+// consent.CompositeValidation repeats DeniedData in CEL.
 
 const (
 	maxNamedResources = 3
@@ -94,6 +95,7 @@ func (r *Rules) DataOf(parent *unstructured.Unstructured, resources []*unstructu
 func (r *Rules) DataIn(parent *unstructured.Unstructured, resources iter.Seq[*unstructured.Unstructured]) (data xr.ProtectedData) {
 	subject := newParent(parent)
 	seen := sets.New(parent.GetUID())
+	allOrphan := true
 	for obj := range resources {
 		if seen.Has(obj.GetUID()) {
 			continue
@@ -105,13 +107,16 @@ func (r *Rules) DataIn(parent *unstructured.Unstructured, resources iter.Seq[*un
 		if nested := r.dataBelow(obj); nested.Count > 0 {
 			data.Count += min(nested.Count, maxCount)
 			data.Resources = append(data.Resources, nested.Resources...)
+			allOrphan = allOrphan && nested.Orphans
 		} else if r.losesData(subject, obj) {
 			data.Count++
 			data.Resources = append(data.Resources, xr.IDOf(obj).String())
+			allOrphan = allOrphan && OrphansWithXR(obj) && !IsObserver(obj) // An observer keeps no Secret.
 		}
 	}
 	slices.Sort(data.Resources)
-	return xr.ProtectedData{Count: min(data.Count, maxCount), Resources: data.Resources[:min(len(data.Resources), maxNamedResources)]}
+	named := data.Resources[:min(len(data.Resources), maxNamedResources)]
+	return xr.ProtectedData{Count: min(data.Count, maxCount), Resources: named, Orphans: allOrphan && data.Count > 0}
 }
 
 // LosesData reports whether a resource counts as protected data for the deletion of its XR, claim
@@ -186,8 +191,21 @@ func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.Del
 
 // DataDenial returns the message that denies the deletion of an XR or claim with the data.
 func DataDenial(obj *unstructured.Unstructured, data xr.ProtectedData) string {
-	return fmt.Sprintf("deleting %s %q would remove resources that may contain data: %s. To keep the data, run '%s --all-resources'. %s",
-		obj.GetKind(), obj.GetName(), data, orphanCommand(obj), HowToConfirm(obj.GetKind(), obj.GetAnnotations()))
+	command := "'" + orphanCommand(obj) + " --all-resources'"
+	return DataMessage(data.Orphans, obj.GetKind(), strconv.Quote(obj.GetName()), data.String(), command) + wrongConfirmation(obj.GetAnnotations())
+}
+
+// DataMessage builds the text of DataDenial. It copies the strings unchanged, so they can be parts of a CEL expression.
+func DataMessage(orphans bool, kind, name, resources, command string) string {
+	const who = "That command needs permission to get and patch all its resources and their Secrets, and to delete its XRs, " +
+		"managed resources and Usages, so you may have to ask an administrator"
+	if orphans {
+		return fmt.Sprintf("deleting %s %s would keep the external resources and the Secrets of %s, but would delete those managed resources "+
+			"and all its other resources, including any logins. To keep the other resources too, as for a rename or a move, run %s. %s. %s",
+			kind, name, resources, command, who, howToAnnotate(kind))
+	}
+	return fmt.Sprintf("deleting %s %s would remove resources that may contain data: %s. To keep the data, run %s. %s. %s",
+		kind, name, resources, command, who, HowToConfirm(kind, nil))
 }
 
 // ClaimCannotOrphan precedes the command in the message of OrphaningDenial.
@@ -227,15 +245,22 @@ func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured, policy m
 // WrongConfirmation precedes the value of an annotation that does not confirm the deletion.
 const WrongConfirmation = ". The annotation is there, but only the exact value true confirms, so overwrite its value "
 
-// HowToConfirm returns the text, without a final period, with which every denial ends. annotations are those of the
+// HowToConfirm returns the text, without a final period, with which a denial ends. annotations are those of the
 // unconfirmed object, and may be nil.
 func HowToConfirm(kind string, annotations map[string]string) string {
-	text := fmt.Sprintf("If you are recreating this object to rename or move it, do not confirm the deletion: it can destroy data that the new object needs. "+
-		"To confirm the deletion, first annotate the %s with %s=true", kind, v1alpha1.AnnotationAllowDeletion)
+	return "If you are recreating this object to rename or move it, do not confirm the deletion: it can destroy data that the new object needs. " +
+		howToAnnotate(kind) + wrongConfirmation(annotations)
+}
+
+func howToAnnotate(kind string) string {
+	return fmt.Sprintf("To confirm the deletion, first annotate the %s with %s=true", kind, v1alpha1.AnnotationAllowDeletion)
+}
+
+func wrongConfirmation(annotations map[string]string) string {
 	if value, isSet := annotations[v1alpha1.AnnotationAllowDeletion]; isSet && value != "true" {
-		text += fmt.Sprintf("%s%.64q", WrongConfirmation, value)
+		return fmt.Sprintf("%s%.64q", WrongConfirmation, value)
 	}
-	return text
+	return ""
 }
 
 func orphanCommand(x *unstructured.Unstructured) string {

@@ -28,7 +28,7 @@ type Records struct {
 	// PassedOn is the generation that has reached the XR's nested XRs. It is set only if the last reconcile
 	// has reached them, and has failed for another resource.
 	PassedOn int64 `json:"passedOn,omitempty"`
-	// ProtectedData is what deleting the XR would destroy. An admission policy reads it.
+	// ProtectedData is what deleting the XR would destroy or orphan. An admission policy reads it.
 	ProtectedData ProtectedData `json:"protectedData,omitzero"`
 	// Revision is set only while the XR's Composition has a RolloutPolicy.
 	Revision RevisionRecord `json:"revision,omitzero"`
@@ -39,6 +39,9 @@ type ProtectedData struct {
 	Count int `json:"count"`
 	// Resources has "Kind/name" of the first few, sorted.
 	Resources []string `json:"resources"`
+	// Orphans is true if all of them are managed resources that leave their external resources and keep
+	// their Secrets. It changes only the message of a denial.
+	Orphans bool `json:"orphans,omitempty"`
 }
 
 // String lists the resources, and counts those that are not listed.
@@ -158,8 +161,8 @@ func readProtectedData(stored any) ProtectedData {
 	}
 	fields, _ := stored.(map[string]any)
 	resources := readStrings(fields["resources"])
-	count := readFields[ProtectedData](fields).Count
-	return ProtectedData{Count: max(count, len(resources), 1), Resources: resources}
+	data := readFields[ProtectedData](fields)
+	return ProtectedData{Count: max(data.Count, len(resources), 1), Resources: resources, Orphans: data.Orphans}
 }
 
 // readStrings returns the strings in a list. The result is not nil, so it is stored as a list again.

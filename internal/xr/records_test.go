@@ -14,7 +14,7 @@ import (
 
 const (
 	firstDeletion  = `{apiVersion: v1, kind: Secret, name: a, uid: a, effect: Destroys, state: Done}`
-	storedData     = `{count: 4, resources: [Bucket/a, Bucket/b]}`
+	storedData     = `{count: 4, resources: [Bucket/a, Bucket/b], orphans: true}`
 	storedRevision = `{name: db-2, reason: Canary, leftAt: "2026-01-03T00:00:00.000000Z"}`
 	storedRecords  = `
 deletions:
@@ -55,6 +55,8 @@ func TestMalformedRecordLeavesTheOthers(t *testing.T) {
 		"Namespaces":            {"[aaaa, bbbb]", "aaaa", "null"},
 		"ProtectedData":         {storedData, "4", "{count: 1, resources: []}"},
 		"Count":                 {"count: 4", "count: many", "count: 2"},
+		"Orphans":               {"orphans: true", "orphans: all", "orphans: false"},
+		"MissingOrphans":        {", orphans: true", "", ", orphans: false"},
 		"ProtectedResource":     {"Bucket/a", "{}, Bucket/a", "Bucket/a"},
 		"ProtectedResources":    {"[Bucket/a, Bucket/b]", "Bucket/a", "[]"},
 		"CountAndResources":     {storedData, "{count: 1.5, resources: [1]}", "{count: 1, resources: []}"},

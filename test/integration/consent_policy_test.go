@@ -17,6 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 )
 
@@ -47,4 +48,41 @@ func TestAdmissionPolicyAndOperatorGiveTheSameDenial(t *testing.T) {
 	env.Must(env.Client.Delete(t.Context(), x, client.DryRunAll, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 	env.ConfirmDeletion(x)
 	env.Must(env.Client.Delete(t.Context(), x, client.DryRunAll))
+}
+
+func TestDenialSaysWhatStaysIfAllProtectedResourcesOrphan(t *testing.T) {
+	env := holdtest.NewAccess(t, framework.XTeamKind)
+	bucket := func(name string) map[string]any {
+		return env.Provider.Manifest(buckettest.ClusterBucketKind, env.Namespace+"-"+name, name, nil)
+	}
+	withNested := func(inner map[string]any) map[string]any {
+		resources := map[string]any{"db": holdtest.Orphaning(bucket("db")), "reader": env.Login(buckettest.ClusterLoginKind, "reader")}
+		return env.Nest(resources, env.Namespace, map[string]any{"inner": inner})
+	}
+	claim := env.Start(withNested(bucket("inner")), "db", "inner")
+	waitDenial := func(text string) (message string) {
+		env.Eventually("the same denial from the policy and the operator, with "+text, func() (bool, string) {
+			message = protection.NewRules(nil).Denial(env.Get(claim), nil, "")
+			err := env.Client.Delete(t.Context(), claim, client.DryRunAll)
+			return strings.Contains(message, text) && strings.HasSuffix(fmt.Sprint(err), "denied request: "+message), fmt.Sprint(err)
+		})
+		return message
+	}
+	names := fmt.Sprintf("Bucket/%s-db, Bucket/%[1]s-inner", env.Namespace)
+	waitDenial("may contain data: " + names)
+
+	env.Desire(claim, withNested(holdtest.Orphaning(bucket("inner"))))
+	message := waitDenial("would keep the external resources and the Secrets of " + names)
+	for text, want := range map[string]bool{"logins": true, "administrator": true, "--all-resources": true, "allow-deletion=true": true, "destroy": false, "data": false} {
+		if strings.Contains(message, text) != want {
+			t.Errorf("the denial mentions %q: got %t, want %t: %s", text, !want, want, message)
+		}
+	}
+	env.MergePatch(claim, `{"metadata":{"annotations":{"crosswatch.io/allow-deletion":"yes"}}}`)
+	waitDenial(`"yes"`)
+
+	env.Must(env.DeleteConfirmed(claim))
+	env.WaitRevoked("reader")
+	env.WaitManaged(0)
+	env.ExpectData("db", "inner")
 }

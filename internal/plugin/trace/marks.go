@@ -60,7 +60,11 @@ func (n *node) denial() string {
 	if data.Count == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Deleting %s would remove %s, which may contain data, and is denied without the annotation %s=true.", n.reference(), data, v1alpha1.AnnotationAllowDeletion)
+	effect := fmt.Sprintf("remove %s, which may contain data", data)
+	if data.Orphans {
+		effect = fmt.Sprintf("orphan %s, would delete its other resources", data)
+	}
+	return fmt.Sprintf("Deleting %s would %s, and is denied without the annotation %s=true.", n.reference(), effect, v1alpha1.AnnotationAllowDeletion)
 }
 
 func heldIn(holds []xr.Hold, id xr.ObjectID) *held {

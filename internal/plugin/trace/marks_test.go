@@ -52,6 +52,7 @@ func TestTraceReportsADeletionThatNeedsAConfirmation(t *testing.T) {
 	for patch, denied := range map[string]bool{
 		`{}`:             false,
 		`{` + data + `}`: true,
+		`{` + strings.Replace(data, `"count"`, `"orphans":true,"count"`, 1) + `}`:           true,
 		`{` + data + `,"metadata":{"annotations":{"crosswatch.io/allow-deletion":"true"}}}`: false,
 	} {
 		for _, format := range []string{"default", "json"} {
@@ -60,6 +61,9 @@ func TestTraceReportsADeletionThatNeedsAConfirmation(t *testing.T) {
 			must(t, err)
 			must(t, c.run(t.Context()))
 			got := out.take()
+			if strings.Contains(got, "would orphan") != strings.Contains(patch, "orphans") {
+				t.Errorf("after the patch %s, got the wrong effect in:\n%s", patch, got)
+			}
 			if strings.Contains(got, "Bucket/files and 1 more") != denied || strings.Contains(got, "allow-deletion=true") != denied {
 				t.Errorf("after the patch %s, want denied=%t in:\n%s", patch, denied, got)
 			}

@@ -115,15 +115,18 @@ func CompositeValidation(operator string, groups []string) admissionv1.Validatio
 		fmt.Sprintf(`has(oldObject.metadata.deletionTimestamp) && !(%q in %s)`, metav1.FinalizerOrphanDependents, finalizers),
 		fmt.Sprintf(`%s && !(%q in %s)`, IsOrphaning, v1.FinalizerClaim, finalizers),
 	}
+	resources := strings.ReplaceAll(`DATA.resources.join(", ") + `+
+		`(DATA.count > size(DATA.resources) ? " and " + string(DATA.count - size(DATA.resources)) + " more" : "")`, "DATA", data)
+	message := func(orphans bool) string {
+		return `"` + protection.DataMessage(orphans, `" + string(oldObject.kind) + "`, `\"" + string(oldObject.metadata.name) + "\"`,
+			`" + `+resources+` + "`, `" + `+keepCommand+` + "`) + `"`
+	}
 	return admissionv1.Validation{
 		Expression: strings.Join(allowed, " || "),
 		Reason:     new(metav1.StatusReasonForbidden),
 		Message: "the deletion would remove resources that may contain data. To keep the data, use 'kubectl crosswatch prune --orphan --all-resources'. " +
 			protection.HowToConfirm("object", nil),
-		MessageExpression: strings.NewReplacer("DATA", data, "CONFIRM", protection.HowToConfirm(`" + string(oldObject.kind) + "`, nil)).Replace(
-			`"deleting " + string(oldObject.kind) + " \"" + string(oldObject.metadata.name) + "\" would remove resources that may contain data: " + DATA.resources.join(", ") + ` +
-				`(DATA.count > size(DATA.resources) ? " and " + string(DATA.count - size(DATA.resources)) + " more" : "") + ". ` +
-				`To keep the data, run " + ` + keepCommand + ` + ". CONFIRM" + ` + wrongConfirmation),
+		MessageExpression: fmt.Sprintf("(%s.?orphans.orValue(false) == true ? %s : %s) + %s", data, message(true), message(false), wrongConfirmation),
 	}
 }
 

@@ -47,7 +47,9 @@ func (k *check) unreportedData(ctx context.Context, obj *unstructured.Unstructur
 // because its creation may be in flight. seen ends a cycle of owner references.
 func (k *check) dataBelow(ctx context.Context, obj *unstructured.Unstructured, seen sets.Set[types.UID]) (xr.ProtectedData, error) {
 	if hasReported(obj) {
-		return xr.Of(obj).Records().ProtectedData, nil
+		data := xr.Of(obj).Records().ProtectedData
+		data.Orphans = false // The search ends here, and the XR's other resources may not orphan.
+		return data, nil
 	}
 	if data := k.rules.ReferencedData(obj, k.rules.ProtectsKind); data.Count > 0 {
 		return data, nil

@@ -106,9 +106,10 @@ func records() extv1.JSONSchemaProps {
 			Items:       &extv1.JSONSchemaPropsOrArray{Schema: &extv1.JSONSchemaProps{Type: "string"}},
 		},
 		"passedOn": {Type: "integer", Description: "The generation that has reached the nested XRs, although another resource has failed."},
-		"protectedData": object("The protected resources that deleting the XR would destroy. If there are any, its deletion needs a confirmation.", nil,
+		"protectedData": object("The protected resources that deleting the XR would destroy or orphan. If there are any, its deletion needs a confirmation.", nil,
 			map[string]extv1.JSONSchemaProps{
 				"count":     {Type: "integer"},
+				"orphans":   {Type: "boolean", Description: "True if all of them are managed resources that leave their external resources."},
 				"resources": {Type: "array", Items: &extv1.JSONSchemaPropsOrArray{Schema: &extv1.JSONSchemaProps{Type: "string"}}},
 			}),
 		"revision": object("The revision that the XR uses under a RolloutPolicy, and how the XR got it.", nil,

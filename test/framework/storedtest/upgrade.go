@@ -46,12 +46,17 @@ func (u Upgrade) WaitReconciled(xrs Objects) {
 
 // ExpectStatuses compares status fields, which are given by kind. It compares them as JSON, so that a reader
 // that loses a field cannot hide the loss. A build that migrates a field must assert its new value instead.
-func (u Upgrade) ExpectStatuses(objects Objects, fields map[string][]string) {
+//
+// orphaning names the XRs and claims whose protected resources all orphan, which formats 1 and 2 did not record.
+func (u Upgrade) ExpectStatuses(objects Objects, fields map[string][]string, orphaning ...string) {
 	for _, stored := range objects {
 		for _, field := range fields[stored.GetKind()] {
 			path := strings.Split("status."+field, ".")
-			want, _, err := unstructured.NestedFieldNoCopy(stored.Object, path...)
+			want, _, err := unstructured.NestedFieldCopy(stored.Object, path...)
 			u.Must(err)
+			if field == "crosswatch.protectedData" && slices.Contains(orphaning, stored.GetName()) {
+				want.(map[string]any)["orphans"] = true
+			}
 			u.ExpectEqual(stored, "status."+field, want, u.Field(stored, path...))
 		}
 	}

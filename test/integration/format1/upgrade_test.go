@@ -47,13 +47,13 @@ func TestOperatorKeepsWhatFormat1Stored(t *testing.T) {
 	u := upgrade{env.Load()}
 	u.StartShippedOperator()
 
-	t.Log("The upgrade changes only the records of places.")
+	t.Log("The upgrade changes only the records of places, and adds whether the protected resources orphan.")
 	u.waitPackages()
 	u.WaitReconciled(u.Stored.OfKind(compositeKinds...))
 	u.ExpectObjects(u.Stored)
 	u.ExpectNoAdditions()
 	u.ExpectBuckets()
-	u.ExpectStatuses(u.Stored, keptFields)
+	u.ExpectStatuses(u.Stored, keptFields, "network")
 	u.expectPlaces()
 	u.expectProtection()
 	if t.Failed() {
