@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -190,7 +191,7 @@ func (c *configurator) syncValidation(ctx context.Context, e endpoint, xrds []v1
 			return c.validationConfiguration(e, xrds)
 		}
 		protected := c.kinds.protected(rules, covered(live, ProtectedDataWebhook))
-		return append(c.validationConfiguration(e, xrds), guardWebhooks(e, c.operator, protected, crds)...)
+		return append(c.validationConfiguration(e, xrds), guardWebhooks(e, c.operator, protected, crds, sets.New(definedResources(xrds)...))...)
 	})
 }
 

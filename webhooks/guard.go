@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -42,6 +40,8 @@ const remedyPath = "/to-delete-without-this-check/set-annotation/" + v1alpha1.An
 
 const guardPath = "/data" + remedyPath
 
+const isNamespace = `(request.kind.group == "" && request.kind.kind == "Namespace")`
+
 // consentTimeout leaves time to respond with a remedy after a list has timed out.
 const consentTimeout = consent.Timeout + 2*time.Second
 
@@ -50,19 +50,17 @@ const maxSearches = 8
 
 // guardWebhooks returns the webhooks for the protected resources, and for held objects of the custom
 // resources. A hold can make a managed resource of any kind count as data. The second webhook also
-// matches the XRs and claims that have no status.
-func guardWebhooks(e endpoint, operator string, protected, custom sets.Set[schema.GroupResource]) []admissionv1.ValidatingWebhook {
-	groups := consent.GroupsOf(protected)
-	for i := range groups {
-		groups[i] = strconv.Quote(groups[i])
-	}
-	data := guardWebhook(e, ProtectedDataWebhook, operator, fmt.Sprintf(
-		`request.kind.group == "" && request.kind.kind == "Namespace" || %s || %s && !%s && oldObject.spec.group in [%s]`,
-		hasAnnotation(v1.AnnotationCompositionResourceName), consent.IsUnpackagedMRD, consent.IsOrphaning, strings.Join(groups, ", ")))
+// matches the XRs and claims that have no status. defined has the resources of XRs and claims.
+func guardWebhooks(e endpoint, operator string, protected, custom, defined sets.Set[schema.GroupResource]) []admissionv1.ValidatingWebhook {
+	// No admission has checked the deletion of an owner that is not an XR.
+	isChecked := fmt.Sprintf("%s && %s || %s && (%s || %s) && !%s", consent.NotACascade(operator), notKubernetes.Expression,
+		consent.IsCollected, isNamespace, consent.LacksStatus, consent.FollowsItsXR(consent.GroupsOf(defined)))
+	data := guardWebhook(e, ProtectedDataWebhook, isChecked, fmt.Sprintf("%s || %s || %s && !%s && oldObject.spec.group in %s",
+		isNamespace, consent.IsComposed, consent.IsUnpackagedMRD, consent.IsOrphaning, consent.ListOf(consent.GroupsOf(protected))))
 	data.Rules = deleteRules(merge(protected.UnsortedList(), []schema.GroupResource{{Resource: "namespaces"}}))
 
-	held := guardWebhook(e, HeldDataWebhook, operator, fmt.Sprintf("%s || %s && (%s || %s)", consent.LacksStatus,
-		hasAnnotation(v1.AnnotationCompositionResourceName), hasAnnotation(v1.AnnotationHeld), hasAnnotation(v1.AnnotationPausedByHold)))
+	held := guardWebhook(e, HeldDataWebhook, isChecked, fmt.Sprintf("%s || %s && (%s || %s)", consent.LacksStatus,
+		consent.IsComposed, hasAnnotation(v1.AnnotationHeld), hasAnnotation(v1.AnnotationPausedByHold)))
 	for _, group := range consent.GroupsOf(custom) {
 		held.Rules = append(held.Rules, deleteRule(group, "*"))
 	}
@@ -85,7 +83,7 @@ func IsGuardPending(ctx context.Context, reader client.Reader) (bool, error) {
 
 // guardWebhook fails closed. The requests that its match conditions exclude also succeed while the
 // operator is down.
-func guardWebhook(e endpoint, name, operator, isGuarded string) admissionv1.ValidatingWebhook {
+func guardWebhook(e endpoint, name, isChecked, isGuarded string) admissionv1.ValidatingWebhook {
 	w := newWebhook(name, consentTimeout, e.clientConfig(validationService, guardPath))
 	w.Name = name
 	w.FailurePolicy = new(admissionv1.Fail)
@@ -93,7 +91,7 @@ func guardWebhook(e endpoint, name, operator, isGuarded string) admissionv1.Vali
 		{Name: "guarded", Expression: isGuarded},
 		{Name: "not-confirmed", Expression: consent.NotConfirmed},
 		{Name: "not-terminating", Expression: "!has(oldObject.metadata.deletionTimestamp)"},
-		{Name: "not-a-cascade", Expression: fmt.Sprintf("%s && %s || %s", consent.NotACascade(operator), notKubernetes.Expression, consent.CollectsUnreported)},
+		{Name: "not-a-cascade", Expression: isChecked},
 	}
 	return w
 }

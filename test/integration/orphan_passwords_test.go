@@ -41,7 +41,9 @@ func TestGarbageCollectorKeepsThePasswordsOfAnOrphanedDatabase(t *testing.T) {
 				env.WaitDetached(secrets...)
 				env.ExpectData("db")
 
-				t.Log("The Secrets go with their namespace.")
+				t.Log("The Secrets go with their namespace, once that is confirmed.")
+				env.ExpectDeletionDenied(env.NamespaceObject())
+				env.ConfirmDeletion(env.NamespaceObject())
 				env.DeleteNamespace(env.Namespace)
 				env.WaitNoSecrets()
 			})

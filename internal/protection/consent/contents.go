@@ -36,6 +36,8 @@ const (
 	maxDepth = 32
 )
 
+var keptSecrets = Kind{Kind: "Secret", Resource: schema.GroupVersionResource{Version: "v1", Resource: "secrets"}, onlyKept: true}
+
 // A Lister is store.Streamer. With an error, it yields either nil or the placeholder of an object that
 // exceeds the limits for decoding it.
 type Lister interface {
@@ -73,17 +75,18 @@ func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Uns
 	}
 	// The few kinds of XRs and claims decide most denials, which a GitOps tool keeps retrying.
 	var failure error
+	const copyOut = ", and copy the volumes and Secrets out of the namespace"
 	for _, step := range []struct {
 		kinds  []Kind
 		remedy string
 	}{
-		{composites, fmt.Sprintf("run 'kubectl crosswatch prune -n %s --orphan --all-resources'", namespace.GetName())},
-		{resources, "list those kinds, follow the advice that 'kubectl delete --dry-run=server' prints for each object"},
+		{composites, fmt.Sprintf("run 'kubectl crosswatch prune -n %s --orphan --all-resources'", namespace.GetName()) + copyOut},
+		{resources, "list those kinds, follow the advice that 'kubectl delete --dry-run=server' prints for each object" + copyOut},
+		{[]Kind{keptSecrets}, "copy the Secrets out of the namespace: those that are marked kept-for may have the only password of an external resource that stays"},
 	} {
 		found, err := k.search(ctx, step.kinds, namespace.GetName())
 		if found != "" {
-			return fmt.Sprintf("deleting Namespace %q would remove resources that may contain data, including %s. "+
-				"To keep the data, %s, and copy the volumes and Secrets out of the namespace. %s",
+			return fmt.Sprintf("deleting Namespace %q would remove resources that may contain data, including %s. To keep the data, %s. %s",
 				namespace.GetName(), found, step.remedy, protection.HowToConfirm(namespaceKind.Kind, namespace.GetAnnotations())), nil
 		}
 		failure = errors.Join(failure, err)
@@ -169,9 +172,12 @@ func (k *check) searchKind(ctx context.Context, kind Kind, namespace string) (in
 			clear(tree.parents)
 		}
 		var counts bool
-		if isPlaceholder {
+		switch {
+		case kind.onlyKept:
+			counts, err = k.mustStay(obj), nil
+		case isPlaceholder:
 			counts, err = tree.lacksConsent(ctx, obj)
-		} else {
+		default:
 			counts, err = tree.countsAsData(ctx, kind, obj)
 		}
 		if err != nil {
@@ -185,6 +191,15 @@ func (k *check) searchKind(ctx context.Context, kind Kind, namespace string) (in
 		}
 	}
 	return found, nil
+}
+
+// mustStay reads only the Secret's metadata. No consent for its XR counts, because that deletion would keep it.
+func (k *check) mustStay(secret *unstructured.Unstructured) bool {
+	if xr.KeptFor(secret) == "" || protection.IsConfirmed(secret) || secret.GetDeletionTimestamp() != nil {
+		return false
+	}
+	name := secret.GetAnnotations()[v1.AnnotationCompositionResourceName]
+	return k.rules.Classify(protection.Subject{Object: secret, ResourceName: name}) != protection.Exempt
 }
 
 // lacksConsent decides on an object of which only the metadata can be read. It may have data, so it

@@ -39,6 +39,8 @@ type Kind struct {
 	namespaced bool
 	// composite is true for XRs and claims.
 	composite bool
+	// onlyKept limits a search to the objects with xr.KeptFor.
+	onlyKept bool
 }
 
 // Discover asks the API server for its kinds. The failure of single API groups is not an error.

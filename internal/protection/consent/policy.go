@@ -43,19 +43,24 @@ func NotACascade(operator string) string {
 	return fmt.Sprintf("!(request.userInfo.username in [%q, %q, %q, %q])", operator, controllerManager, garbageCollector, namespaceController)
 }
 
-// isComposed is a CEL expression that is true if the object has the annotation of a composed resource.
-const isComposed = `oldObject.metadata.?annotations[?"` + v1.AnnotationCompositionResourceName + `"].hasValue()`
+// IsComposed is a CEL expression that is true if the object has the annotation of a composed resource.
+const IsComposed = `oldObject.metadata.?annotations[?"` + v1.AnnotationCompositionResourceName + `"].hasValue()`
 
-// followsItsXR returns a CEL expression that is true for Kubernetes' deletion of an object that an XR in one of
+// FollowsItsXR returns a CEL expression that is true for Kubernetes' deletion of an object that an XR in one of
 // the API groups has composed. Admission has checked the deletion of that XR, but not that of any other owner.
 // The annotation alone proves nothing, because controllers copy annotations to their dependents.
-func followsItsXR(operator string, groups []string) string {
-	quoted := make([]string, len(groups))
-	for i, group := range groups {
-		quoted[i] = strconv.Quote(group)
+func FollowsItsXR(groups []string) string {
+	return fmt.Sprintf(`(%s && %s && oldObject.metadata.?ownerReferences.orValue([]).exists(o, string(o.apiVersion).split("/")[0] in %s))`,
+		IsCascade, IsComposed, ListOf(groups))
+}
+
+// ListOf returns a CEL expression for a list of strings.
+func ListOf(texts []string) string {
+	quoted := make([]string, len(texts))
+	for i, text := range texts {
+		quoted[i] = strconv.Quote(text)
 	}
-	return fmt.Sprintf(`!(%s) && %s && oldObject.metadata.?ownerReferences.orValue([]).exists(o, string(o.apiVersion).split("/")[0] in [%s])`,
-		NotACascade(operator), isComposed, strings.Join(quoted, ", "))
+	return "[" + strings.Join(quoted, ", ") + "]"
 }
 
 // IsCollected is a CEL expression that is true for a deletion by the garbage collector. It can have the user name
@@ -110,7 +115,7 @@ func CompositeValidation(operator string, groups []string) admissionv1.Validatio
 	allowed := []string{
 		`!has(oldObject.status) || type(oldObject.status) != map || !oldObject.status.?` + xr.FieldRecords + `.?protectedData.hasValue()`,
 		fmt.Sprintf("request.userInfo.username == %q", operator),
-		followsItsXR(operator, groups),
+		FollowsItsXR(groups),
 		`namespaceObject != null && has(namespaceObject.metadata.deletionTimestamp)`,
 		fmt.Sprintf(`has(oldObject.metadata.deletionTimestamp) && !(%q in %s)`, metav1.FinalizerOrphanDependents, finalizers),
 		fmt.Sprintf(`%s && !(%q in %s)`, IsOrphaning, v1.FinalizerClaim, finalizers),

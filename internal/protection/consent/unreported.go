@@ -28,10 +28,6 @@ import (
 var LacksStatus = fmt.Sprintf(`(%s.exists(f, f in [%q, %q]) && !oldObject.?status.?conditions.hasValue())`,
 	finalizers, v1.FinalizerComposite, v1.FinalizerClaim)
 
-// CollectsUnreported is a CEL expression that is true if the garbage collector deletes such an object, and no XR
-// has composed it. See followsItsXR.
-var CollectsUnreported = fmt.Sprintf("(%s && %s && !%s)", IsCollected, LacksStatus, isComposed)
-
 func hasReported(obj *unstructured.Unstructured) bool { return len(xr.Of(obj).Conditions()) > 0 }
 
 // unreportedData is like protection.DeniedData for an XR or claim that LacksStatus. It is zero for any
