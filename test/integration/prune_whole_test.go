@@ -26,12 +26,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/cli"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/prune"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
 const orphanAll = "prune --orphan --all-resources "
@@ -76,6 +79,13 @@ func (env *wholeEnv) usageOf(obj map[string]any, name string) *unstructured.Unst
 		"apiVersion": used.GetAPIVersion(), "kind": used.GetKind(), "resourceRef": map[string]any{"name": used.GetName()},
 	}}
 	return usage
+}
+
+func (env *wholeEnv) waitAvailable(usages ...*unstructured.Unstructured) {
+	env.T.Helper()
+	for _, usage := range usages {
+		env.WaitCondition(usage, "Ready", "True", "Available")
+	}
 }
 
 // start creates the root, and waits for its data, the objects to keep, and the denial of its deletion.
@@ -203,9 +213,7 @@ func TestOrphaningAWholeXRResumesAfterACrashAtEveryWrite(t *testing.T) {
 	usages[0].Object["spec"].(map[string]any)["by"] = map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "resourceRef": map[string]any{"name": "settings"}}
 	nested := env.app("nested", resources)
 	env.start(env.app("shop", map[string]any{"nested": nested.Object, "settings": settings.Object, "a": usages[0].Object, "b": usages[1].Object}), settings)
-	for _, usage := range usages {
-		env.WaitCondition(usage, "Ready", "True", "Available")
-	}
+	env.waitAvailable(usages...)
 	env.Eventually("the policy", env.HasField(nested, "Pipeline", "status", "crossplane", "deletionPolicy"))
 	if env.Client.Delete(t.Context(), settings) == nil {
 		t.Fatal("the Usage allowed the deletion, so it has none to replay")
@@ -228,6 +236,94 @@ func TestOrphaningAWholeXRResumesAfterACrashAtEveryWrite(t *testing.T) {
 	for _, obj := range append(usages, nested) {
 		env.Eventually("the deletion of "+obj.GetName(), env.Gone(obj))
 	}
+}
+
+// function-sequencer composes such Usages. Their names make the command reach the used one first.
+func TestOrphaningDeletesAUsageAfterTheUsagesOfIt(t *testing.T) {
+	env := &wholeEnv{pruneEnv: newPruneEnv(t)}
+	configMapKind := corev1.SchemeGroupVersion.WithKind("ConfigMap")
+	network, app := env.Object(configMapKind, "network"), env.Object(configMapKind, "app")
+	env.Create(network)
+	guard := env.usageOf(network.Object, "a-guard")
+	order := env.usageOf(guard.Object, "b-order")
+	order.Object["spec"].(map[string]any)["by"] = env.ParseYAML("{apiVersion: v1, kind: ConfigMap, resourceRef: {name: app}}")
+	last := env.usageOf(order.Object, "c-order")
+	resources := env.database(buckettest.BucketKind, buckettest.LoginKind, "shop")
+	for _, obj := range []*unstructured.Unstructured{app, guard, order, last} {
+		resources[obj.GetName()] = obj.DeepCopy().Object
+	}
+	env.start(env.app("shop", resources), app)
+	env.waitAvailable(guard, order, last)
+
+	t.Log("A Usage outside the tree stops the command, before any change if it is the only one of its object.")
+	outside := env.usageOf(last.Object, "outside")
+	env.Create(outside)
+	env.waitAvailable(outside)
+	env.run(orphanAll+"--yes app/shop", 1, "nothing was changed", "Usage/c-order", "delete that Usage first")
+	env.Delete(outside)
+	outside = env.usageOf(guard.Object, "outside")
+	env.Create(outside)
+	env.waitAvailable(outside)
+	env.run(orphanAll+"--yes app/shop", 1, "run the command again", "Usage/a-guard", "delete that Usage first")
+	env.Delete(outside)
+
+	env.run(orphanAll+"--yes app/shop", 0, "Deleted App/shop")
+	env.expectDeletedWithDataKept()
+	for _, usage := range []*unstructured.Unstructured{guard, order, last} {
+		env.Eventually("the deletion of "+usage.GetName(), env.Gone(usage))
+	}
+	env.Consistently("the used object stays", 0, env.Intact(network, network.GetUID()))
+}
+
+func TestOrphaningFinishesForAUsageOfAnotherXRsUsage(t *testing.T) {
+	env := &wholeEnv{pruneEnv: newPruneEnv(t)}
+	network := env.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), "network")
+	env.Create(network)
+	guard := env.usageOf(network.Object, "guard")
+	order := env.usageOf(guard.Object, "order")
+	last := env.usageOf(order.Object, "last") // It keeps the first Usage in use beyond the first round.
+	env.Create(env.app("first", map[string]any{"guard": guard.DeepCopy().Object}))
+	env.Create(env.app("second", map[string]any{"order": order.DeepCopy().Object, "last": last.DeepCopy().Object}))
+	env.waitAvailable(guard, order, last)
+
+	env.run(orphanAll+"--yes app/first app/second", 0, "Deleted 2 XRs and claims")
+	env.Consistently("the used object stays", 0, env.Intact(network, network.GetUID()))
+}
+
+func TestOrphaningRefusesUsagesThatProtectEachOther(t *testing.T) {
+	env := &wholeEnv{pruneEnv: newPruneEnv(t)}
+	first := env.usageOf(env.Object(usagetest.Kind, "second").Object, "first")
+	second := env.usageOf(first.Object, "second")
+	root := env.app("shop", map[string]any{"first": first.DeepCopy().Object, "second": second.DeepCopy().Object})
+	env.Create(root)
+	for _, usage := range []*unstructured.Unstructured{first, second} {
+		env.WaitConditionMessage(usage, "Ready", "cycle")
+	}
+	env.run(orphanAll+"--yes app/shop", 1, "nothing was changed", "cycle of Usages")
+
+	t.Log("A Usage of itself protects nothing, so this change ends the cycle.")
+	env.MergePatch(root, `{"spec":{"resources":{"first":{"spec":{"of":{"resourceRef":{"name":"first"}}}}}}}`)
+	env.Eventually("the end of the cycle", env.HasField(second, nil, "metadata", "labels", protectionv1beta1.LabelInUse))
+	env.run(orphanAll+"--yes app/shop", 0, "Deleted App/shop")
+}
+
+// The test follows "Offboard a team" in docs/protect/safeguards.md, and is serial because the command lists all XR kinds.
+func TestOffboardedNamespaceKeepsItsSecretsUntilItIsConfirmed(t *testing.T) {
+	env := &wholeEnv{pruneEnv: newPruneEnvOf(framework.New(t))}
+	claim := env.Object(framework.TeamKind, "shop")
+	resources := env.database(buckettest.ClusterBucketKind, buckettest.ClusterLoginKind, env.Namespace)
+	holdtest.Orphaning(resources["db"].(map[string]any))
+	claim.Object["spec"] = map[string]any{"resources": resources, "compositionRef": map[string]any{"name": env.teams.Name}}
+	env.start(claim)
+	env.Settle()
+	env.run(orphanAll+"--yes", 0, `external name "db"`, "Secret/master")
+	env.ExpectDeletionDenied(env.NamespaceObject())
+	env.expectDeletedWithDataKept()
+
+	env.ConfirmDeletion(env.NamespaceObject())
+	env.DeleteNamespace(env.Namespace)
+	env.Eventually("the Secret's deletion", env.Gone(env.secret("master")))
+	env.expectKept(0)
 }
 
 func TestOrphaningAClaimKeepsEveryConnectionSecret(t *testing.T) {
