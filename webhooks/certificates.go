@@ -100,8 +100,6 @@ func NewCertificates(c CertificatesConfig) *Certificates {
 	}
 }
 
-var errNoCertificate = errors.New("the serving certificate is not loaded yet")
-
 // Run renews the certificates until ctx is canceled.
 func (c *Certificates) Run(ctx context.Context) {
 	const minRetry = 100 * time.Millisecond
@@ -245,7 +243,7 @@ func (c *Certificates) Get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.serving == nil {
-		return nil, errNoCertificate
+		return nil, errors.New("the serving certificate is not loaded yet")
 	}
 	return c.serving, nil
 }

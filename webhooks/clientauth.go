@@ -20,25 +20,24 @@ type ClientAuth struct {
 	Name string
 }
 
-func (a ClientAuth) tlsOption() (func(*tls.Config), error) {
+func (a ClientAuth) addTo(config *tls.Config) error {
 	if a == (ClientAuth{}) {
-		return func(*tls.Config) {}, nil
+		return nil
 	}
 	if a.CAFile == "" {
-		return nil, errors.New("--webhook-client-name requires --webhook-client-ca-file")
+		return errors.New("--webhook-client-name requires --webhook-client-ca-file")
 	}
 	pool, err := cert.NewPool(a.CAFile)
 	if err != nil {
-		return nil, fmt.Errorf("cannot load --webhook-client-ca-file: %w", err)
+		return fmt.Errorf("cannot load --webhook-client-ca-file: %w", err)
 	}
-	return func(config *tls.Config) {
-		config.ClientAuth = tls.RequireAndVerifyClientCert
-		config.ClientCAs = pool
-		config.VerifyConnection = func(state tls.ConnectionState) error {
-			if name := state.PeerCertificates[0].Subject.CommonName; a.Name != "" && name != a.Name {
-				return fmt.Errorf("the client certificate is for %q, but --webhook-client-name is %q", name, a.Name)
-			}
-			return nil
+	config.ClientAuth = tls.RequireAndVerifyClientCert
+	config.ClientCAs = pool
+	config.VerifyConnection = func(state tls.ConnectionState) error {
+		if name := state.PeerCertificates[0].Subject.CommonName; a.Name != "" && name != a.Name {
+			return fmt.Errorf("the client certificate is for %q, but --webhook-client-name is %q", name, a.Name)
 		}
-	}, nil
+		return nil
+	}
+	return nil
 }

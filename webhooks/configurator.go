@@ -147,7 +147,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	result := reconcile.Result{}
 	var usageErr, validationErr error
 	if t.Self == shard.Default {
-		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
+		usageErr = c.update(ctx, UsageName, func([]admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook { return usageWebhooks(r) })
 		validationErr = c.syncValidation(ctx, r, t.XRDs)
 		result.RequeueAfter = max(time.Until(c.kinds.expires), debounce)
 	}
@@ -264,12 +264,7 @@ func merge(a, b []schema.GroupResource) []schema.GroupResource {
 	return slices.Compact(all)
 }
 
-// apply patches the configuration if its webhooks differ from want.
-func (c *configurator) apply(ctx context.Context, name string, want []admissionv1.ValidatingWebhook) error {
-	return c.update(ctx, name, func([]admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook { return want })
-}
-
-// update is like apply, but derives the webhooks from the live ones, which desired must not modify.
+// update patches the configuration if its webhooks differ from the desired ones. desired must not modify the live ones.
 func (c *configurator) update(ctx context.Context, name string, desired func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook) error {
 	live := &admissionv1.ValidatingWebhookConfiguration{}
 	err := c.caches[name].Get(ctx, client.ObjectKey{Name: name}, live)

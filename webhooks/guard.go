@@ -109,9 +109,8 @@ type guardHandler struct {
 	searches chan struct{}
 }
 
-// Handle implements admission.Handler. It takes the name from the old object, because a
-// deletecollection request has none.
-func (h *guardHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
+// handle is a deletionCheck that needs more than the object's metadata.
+func (h *guardHandler) handle(ctx context.Context, req admission.Request, _ *metav1.PartialObjectMetadata) admission.Response {
 	obj := &unstructured.Unstructured{}
 	if err := utiljson.Unmarshal(req.OldObject.Raw, &obj.Object); err != nil {
 		return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))

@@ -49,7 +49,7 @@ func TestDeletionThatCannotBeCheckedForDataIsDenied(t *testing.T) {
 			}
 			req := request(admissionv1.Delete, tc.object, "")
 			req.Kind.Kind = tc.kind
-			response := h.Handle(ctx, req)
+			response := h.handle(ctx, req, nil)
 			got := ""
 			if !response.Allowed {
 				got = "denied: " + response.Result.Message

@@ -15,7 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -57,19 +56,15 @@ func (h *impactHandler) Handle(ctx context.Context, req admission.Request) admis
 		return admission.Allowed("")
 	}
 	subject := req.Kind.Kind + " " + obj.Name
+	policy, _ := propagationOf(req) // Options that cannot be decoded get the warnings.
 	switch kind := req.Kind.Kind; {
 	case kind != v1.KindCompositeResourceDefinition && kind != pkgv1.KindConfiguration:
 		return h.checkUsers(ctx, subject, kind, obj)
-	case isOrphaning(req):
+	case policy == metav1.DeletePropagationOrphan:
 		return admission.Allowed("")
 	}
 	warnings := slices.Concat(h.cascadeWarnings(ctx, subject, obj), h.waitWarnings(ctx, obj))
 	return admission.Allowed("").WithWarnings(warnings...)
-}
-
-func isOrphaning(req admission.Request) bool {
-	var options metav1.DeleteOptions
-	return json.Unmarshal(req.Options.Raw, &options) == nil && ptr.Deref(options.PropagationPolicy, "") == metav1.DeletePropagationOrphan
 }
 
 // checkUsers checks the deletion of a Composition, a revision or a Function.

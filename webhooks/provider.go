@@ -5,8 +5,6 @@ package webhooks
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"net/http"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -39,12 +37,8 @@ func providerWebhook(e endpoint, operator string) admissionv1.ValidatingWebhook 
 }
 
 // providerHandler denies the deletion of a Provider, a revision or an MRD that managed resources need.
-func providerHandler(providers *consent.Providers) admission.HandlerFunc {
-	return func(ctx context.Context, req admission.Request) admission.Response {
-		obj := &metav1.PartialObjectMetadata{}
-		if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
-			return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
-		}
+func providerHandler(providers *consent.Providers) deletionCheck {
+	return func(ctx context.Context, _ admission.Request, obj *metav1.PartialObjectMetadata) admission.Response {
 		// The match conditions exclude the only propagation policy that changes the decision.
 		if denial := providers.Denial(ctx, obj, metav1.DeletePropagationBackground); denial != "" {
 			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, denial)

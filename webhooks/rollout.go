@@ -19,9 +19,7 @@ import (
 // safe way to rename one is to have both for a moment.
 func rolloutValidator(c client.Reader) validator[v1alpha1.RolloutPolicy] {
 	return func(ctx context.Context, policy *v1alpha1.RolloutPolicy) (result validationResult, err error) {
-		for _, invalid := range rollout.Validate(policy) {
-			result.violations = append(result.violations, invalid.Error())
-		}
+		result.violations = messagesOf(rollout.Validate(policy))
 		if policy.Status.TargetRevision != "" {
 			result.warnings = rollout.Ineffective(policy)
 		}

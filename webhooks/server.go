@@ -34,12 +34,10 @@ type server struct {
 
 // newServer returns a server for a host:port address.
 func newServer(address string, open listen.Func, c *Certificates, auth ClientAuth, t *tokens, log logr.Logger) (*server, error) {
-	authenticate, err := auth.tlsOption()
-	if err != nil {
+	config := &tls.Config{GetCertificate: c.Get}
+	if err := auth.addTo(config); err != nil {
 		return nil, err
 	}
-	config := &tls.Config{GetCertificate: c.Get}
-	authenticate(config)
 	return &server{
 		Server: webhook.NewServer(webhook.Options{}), address: address, listen: open, tls: config,
 		certificates: c, tokens: t, limiter: newLimiter(), log: log,

@@ -203,7 +203,7 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 	s.Register(annotationsPath, &admission.Webhook{Handler: newFailOpenHandler(admission.HandlerFunc(warnOfAnnotations), func() bool { return true }, allowSilently)})
 	stored := storedObjects{discovery: c.Discovery, client: c.Metadata}
 	guard := &guardHandler{denial: c.Consent.Denial, searches: make(chan struct{}, maxSearches)}
-	s.Register(guardPath, &admission.Webhook{Handler: stored.require(guard, protection.HowToConfirm)})
+	s.Register(guardPath, &admission.Webhook{Handler: stored.require(guard.handle, protection.HowToConfirm)})
 	// The next three need no stored object. They answer from the request, unless it has the UID of the XR that they name.
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
 	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
@@ -213,6 +213,6 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 		s.Register(providerPath, &admission.Webhook{Handler: stored.require(providerHandler(c.Providers), protection.HowToConfirm)})
 	}
 	usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username, teardown: teardown}
-	s.Register(usagePath, &admission.Webhook{Handler: stored.require(usages, nil)})
+	s.Register(usagePath, &admission.Webhook{Handler: stored.require(usages.check, nil)})
 	return kinds
 }

@@ -35,11 +35,14 @@ type storedObjects struct {
 	client    metadata.Interface
 }
 
+// A deletionCheck decides on the deletion of obj, the request's old object. A deletecollection request has no name.
+type deletionCheck func(ctx context.Context, req admission.Request, obj *metav1.PartialObjectMetadata) admission.Response
+
 // require passes on only the deletions of stored objects. It allows any other, so the response reveals nothing. That is
 // safe, because the API server deletes only the object that admission has seen, and asks again about its successor.
 //
 // remedy returns the advice for an object of a kind that cannot be read. It may be nil.
-func (s storedObjects) require(next admission.Handler, remedy func(kind string, annotations map[string]string) string) admission.HandlerFunc {
+func (s storedObjects) require(next deletionCheck, remedy func(kind string, annotations map[string]string) string) admission.HandlerFunc {
 	return func(ctx context.Context, req admission.Request) admission.Response {
 		obj := &metav1.PartialObjectMetadata{}
 		if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
@@ -60,7 +63,7 @@ func (s storedObjects) require(next admission.Handler, remedy func(kind string, 
 		case !isStored:
 			return admission.Allowed("")
 		}
-		return next.Handle(ctx, req)
+		return next(ctx, req, obj)
 	}
 }
 

@@ -67,9 +67,9 @@ func TestOnlyTheDeletionOfAStoredObjectIsChecked(t *testing.T) {
 				APIVersion: "v1", Kind: "ConfigMap", Namespace: "mine", Name: "shop", UID: "1",
 			})
 			objects.PrependReactor("get", "*", func(clienttesting.Action) (bool, runtime.Object, error) { return tc.err != nil, nil, tc.err })
-			next := admission.HandlerFunc(func(_ context.Context, req admission.Request) admission.Response {
+			next := func(_ context.Context, req admission.Request, _ *metav1.PartialObjectMetadata) admission.Response {
 				return admission.Denied("checked for " + req.UserInfo.Username)
-			})
+			}
 			req := request(admissionv1.Delete, fmt.Sprintf(`{"metadata":{"namespace":%q,"name":%q,"uid":%q}}`, tc.namespace, tc.name, tc.uid), "")
 			req.Kind = metav1.GroupVersionKind{Group: tc.group, Version: "v1", Kind: tc.kind}
 			req.Resource = metav1.GroupVersionResource{Version: "v1", Resource: "configmaps"}

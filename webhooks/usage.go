@@ -64,14 +64,9 @@ type usageHandler struct {
 	teardown  *teardownHandler
 }
 
-// Handle implements admission.Handler.
-func (h *usageHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
+func (h *usageHandler) check(ctx context.Context, req admission.Request, obj *metav1.PartialObjectMetadata) admission.Response {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
-	obj := &metav1.PartialObjectMetadata{}
-	if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
-		return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
-	}
 	kind := schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}
 	usages, err := h.find(ctx, kubeusage.Key{GroupKind: kind, Namespace: obj.Namespace, Name: obj.Name})
 	if err != nil {

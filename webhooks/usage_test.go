@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/metadata/fake"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -46,9 +47,8 @@ func TestUsageHandlerFailsClosed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := &usageHandler{isVisible: allVisible, usages: tc.index, client: fake.NewSimpleMetadataClient(runtime.NewScheme()), isSynced: func() bool { return true }}
 			h.operator = func(context.Context) (string, error) { return "operator", nil }
-			var req admission.Request
-			req.OldObject.Raw, req.DryRun = []byte(`{"metadata":{"name":"a"}}`), &tc.dryRun
-			if got := h.Handle(t.Context(), req); got.Result.Code != tc.want || got.Allowed != (tc.want == http.StatusOK) {
+			req := admission.Request{DryRun: &tc.dryRun}
+			if got := h.check(t.Context(), req, &metav1.PartialObjectMetadata{Name: "a"}); got.Result.Code != tc.want || got.Allowed != (tc.want == http.StatusOK) {
 				t.Errorf("allowed is %t with %v, want code %d", got.Allowed, got.Result, tc.want)
 			}
 		})

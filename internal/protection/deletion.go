@@ -174,8 +174,8 @@ func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.Del
 	if data := DeniedData(obj, policy); data.Count > 0 {
 		return DataDenial(obj, data)
 	}
-	if denial := OrphaningDenial(obj, policy); denial != "" {
-		return denial
+	if policy == metav1.DeletePropagationOrphan && !orphansResources(obj, policy) && obj.GetDeletionTimestamp() == nil {
+		return fmt.Sprintf("%s'%s --all-resources'", ClaimCannotOrphan, orphanCommand(obj))
 	}
 	loss := r.lossOf(newParent(parent), obj, policy)
 	switch {
@@ -208,16 +208,8 @@ func DataMessage(orphans bool, kind, name, resources, command string) string {
 		kind, name, resources, command, who, HowToConfirm(kind, nil))
 }
 
-// ClaimCannotOrphan precedes the command in the message of OrphaningDenial.
+// ClaimCannotOrphan precedes the command in the denial of a request to orphan the resources of a claim.
 const ClaimCannotOrphan = "deleting a claim deletes its XR and that XR's resources, even with --cascade=orphan. To keep the resources, run "
-
-// OrphaningDenial returns the message that denies a request to orphan the resources of a claim, or "" for any other.
-func OrphaningDenial(obj *unstructured.Unstructured, policy metav1.DeletionPropagation) string {
-	if policy != metav1.DeletePropagationOrphan || orphansResources(obj, policy) || obj.GetDeletionTimestamp() != nil {
-		return ""
-	}
-	return fmt.Sprintf("%s'%s --all-resources'", ClaimCannotOrphan, orphanCommand(obj))
-}
 
 // lossOf says why the direct deletion of a composed resource needs a confirmation, or returns "".
 func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured, policy metav1.DeletionPropagation) string {

@@ -4,6 +4,7 @@
 package consent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,12 +12,12 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -132,29 +133,29 @@ func (k *check) mrdDenial(ctx context.Context, mrd *unstructured.Unstructured) (
 // search returns the first kinds that have data, each with a count, or "". It can return both kinds
 // and an error. It names no object, because any reader of the namespace can forge a check.
 func (k *check) search(ctx context.Context, kinds []Kind, namespace string) (string, error) {
-	found := make([]int, len(kinds))
-	var group errgroup.Group
-	group.SetLimit(concurrentLists)
-	for i, kind := range kinds {
-		group.Go(func() error {
-			var err error
-			if found[i], err = k.searchKind(ctx, kind, namespace); err != nil {
-				return &ReadError{Subject: "kind " + kind.String(), Err: err}
-			}
-			return nil
-		})
-	}
-	err := group.Wait()
-	var counts []string
-	for i, n := range found {
-		switch {
-		case n == maxCounted:
-			counts = append(counts, fmt.Sprintf("at least %d %s", n, kinds[i]))
-		case n > 0:
-			counts = append(counts, fmt.Sprintf("%d %s", n, kinds[i]))
+	counts, err := describeEach(kinds, func(kind Kind) (string, error) {
+		n, err := k.searchKind(ctx, kind, namespace)
+		if err != nil {
+			err = &ReadError{Subject: "kind " + kind.String(), Err: err}
 		}
-	}
+		switch n {
+		case 0:
+			return "", err
+		case maxCounted:
+			return fmt.Sprintf("at least %d %s", n, kind), err
+		}
+		return fmt.Sprintf("%d %s", n, kind), err
+	})
 	return strings.Join(counts[:min(len(counts), namedKinds)], ", "), err
+}
+
+// describeEach calls describe concurrently. In the order of the items, it returns the texts that are not
+// empty, and the first error.
+func describeEach[T any](items []T, describe func(T) (string, error)) ([]string, error) {
+	texts, errs := make([]string, len(items)), make([]error, len(items))
+	// A context that ends would skip items, which would then look empty.
+	workqueue.ParallelizeUntil(context.Background(), concurrentLists, len(items), func(i int) { texts[i], errs[i] = describe(items[i]) })
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" }), cmp.Or(errs...)
 }
 
 // searchKind keeps only one object and its XRs in memory, besides the outlines in k.listed.

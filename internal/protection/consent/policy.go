@@ -98,7 +98,7 @@ const (
 		`string(oldObject.metadata.name) + (has(oldObject.metadata.namespace) ? " -n " + string(oldObject.metadata.namespace) : "") + " --all-resources'"`
 )
 
-// ClaimValidation is protection.OrphaningDenial, for the unconfirmed deletions that an admission policy matches.
+// ClaimValidation is the denial with protection.ClaimCannotOrphan, for the unconfirmed deletions that an admission policy matches.
 func ClaimValidation() admissionv1.Validation {
 	return admissionv1.Validation{
 		Expression:        fmt.Sprintf(`!%s || !(%q in %s) || has(oldObject.metadata.deletionTimestamp)`, IsOrphaning, v1.FinalizerClaim, finalizers),

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -116,28 +115,13 @@ func describeResources(found []string, err error) string {
 // by name. It also returns the first error, and the result is then incomplete.
 func (p *Providers) managedResources(ctx context.Context, crds []string) ([]string, error) {
 	slices.Sort(crds)
-	found := make([]string, len(crds))
-	errs := make([]error, len(crds))
-	var group errgroup.Group
-	group.SetLimit(concurrentLists)
-	for i, name := range crds {
-		group.Go(func() error {
-			var n int64
-			n, errs[i] = p.count(ctx, name)
-			if n > 0 {
-				found[i] = fmt.Sprintf("%d %s", n, name)
-			}
-			return nil
-		})
-	}
-	_ = group.Wait() // errs has the errors, in a stable order
-	found = slices.DeleteFunc(found, func(s string) bool { return s == "" })
-	for _, err := range errs {
-		if err != nil {
-			return found, err
+	return describeEach(crds, func(name string) (string, error) {
+		n, err := p.count(ctx, name)
+		if n == 0 {
+			return "", err
 		}
-	}
-	return found, nil
+		return fmt.Sprintf("%d %s", n, name), err
+	})
 }
 
 // count returns the number of managed resources of a CRD.
