@@ -143,6 +143,13 @@ var preludes = [defaultSeeds]operation{
 //   - A database that orphans keeps its data, and its connection, generated and composed Secrets.
 //   - Any other database is destroyed, and a Secret that no database needs is deleted.
 //
+// It leaves databases behind a namespaced XR, a claim or a nested XR, which then returns, and checks that:
+//
+//   - The password of each database that exists is in a Secret or in its copy. That holds after a switch to
+//     Observe, a deletion that overtakes the pipeline, and a successor that overwrites the Secret or is destroyed.
+//   - A team takes back its Secrets without an approval, and the selector of the leftovers then lists only copies.
+//   - No password reaches another team after repeated imports, nor the former team after an approved takeover.
+//
 // On a simulated cluster, each step also has random faults, and the operator must come to rest. Only a
 // real cluster has the package, and the kubectl that recovers a deleted XRD. Fewer seeds run there, and share
 // the restarts of its operator. SEEDS sets their number.
@@ -187,6 +194,7 @@ func playSeed(t *testing.T, seed uint64, newEnv func(*testing.T) *framework.Env,
 		}
 		p.restarts.join(p.Env)
 		playTeardowns(t, seed, newEnv)
+		playKeptSecrets(newEnv(t), seed)
 		p.fleet = newFleet(newEnv(t), seed, p.restarts, revoked)
 		newModel(p).run(seed)
 		revoked.finish(seed)
