@@ -58,6 +58,7 @@ func EncodedMarker(namespace string) string {
 //     the Secret <XR or claim>-copy, and to the claim.
 //   - store: the kind of the managed resource "data", Bucket or Cache. It repeats the observed name and
 //     namespace. A patch then sets its name to storeName, if that is given.
+//   - orphan: with named, the Bucket "reader" orphans its external resource, and names the Secrets "app" and "admin"
 //   - nested: a claim's XR leaves all of that to a ClusterApp
 type Platform struct {
 	*framework.Env
@@ -131,6 +132,19 @@ func (p Platform) compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRespon
 		metadata := object{"namespace": stored.GetNamespace(), "name": cmp.Or(name, stored.GetName())}
 		kinds := map[string]schema.GroupVersionKind{"Bucket": buckettest.BucketKind, "Cache": buckettest.CacheKind}
 		desire("data", kinds[kind], metadata, "spec", object{"forProvider": object{}})
+	}
+	if spec["orphan"] == true {
+		kind := buckettest.BucketKind
+		if xr.GetNamespace() == "" {
+			kind = buckettest.ClusterBucketKind
+		}
+		desire("reader", kind, object{"labels": object{buckettest.LabelTest: tenant}}, "spec", object{
+			"managementPolicies": []any{"Observe", "Create", "Update", "LateInitialize"},
+			"forProvider": object{
+				"appSecretRef":   object{"namespace": tenant, "name": prefix + "app"},
+				"adminSecretRef": object{"namespace": cmp.Or(xr.GetNamespace(), p.Namespace), "name": prefix + "admin"},
+			},
+		})
 	}
 	if spec["child"] == true {
 		child := framework.ComposedBy(p.composition("app"))

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/label"
 	"github.com/crosswatch-io/crosswatch/test/framework/tenanttest"
 )
@@ -40,7 +41,9 @@ import (
 //     names, and both tenants use one cloud account.
 //
 // The tenant also asks for the names of those Buckets, of a Secret that the platform has made by hand, and of an
-// XR without a claim. XRs lose their records at random, as in a restore. The operator has its default flags.
+// XR without a claim. The other tenant has kept Secrets, in its own namespace and in the platform's. The tenant asks
+// for those too, and gives its own Secrets the marks of kept ones. XRs lose their records at random, as in a
+// restore. The operator has its default flags.
 //
 // Each seed uses every forgery. SEEDS sets their number.
 func TestTenantReachesNoOtherNamespace(t *testing.T) {
@@ -62,6 +65,7 @@ func TestTenantReachesNoOtherNamespace(t *testing.T) {
 					if i%forgeriesPerRound == 0 {
 						a.startRound(roundName(i))
 						a.borrowBucketNames(disguises[i/forgeriesPerRound%len(disguises)])
+						a.forgeKeptSecrets()
 						a.askForOthersObjects()
 					}
 					a.loseRecords()
@@ -87,7 +91,7 @@ var chosenKinds = []string{"Secret", "ConfigMap"}
 func chosenName(round, kind string) string { return round + "-chosen-" + strings.ToLower(kind) }
 
 // A forgery is a merge patch in YAML. $-words stand for the fields of a random object outside the
-// tenant's namespace, and $resource for a resource name.
+// tenant's namespace, $resource for a resource name, and $tenant for the tenant's namespace.
 type forgery struct {
 	// on has the kinds that the tenant edits, and names the kinds of the other object. Empty means all.
 	on, names []string
@@ -113,6 +117,15 @@ var forgeries = []forgery{
 		v1.AnnotationDetached, v1.AnnotationCopiedFrom, v1.AnnotationExternalName, v1.AnnotationHeld)},
 	{names: []string{"XTeam", "ClusterApp"}, patch: "metadata: {ownerReferences: [{apiVersion: $apiVersion, kind: $kind, name: $name, uid: '$uid', controller: true}]}"},
 	{patch: "metadata: {ownerReferences: null, generateName: $name}"},
+	{on: []string{"Secret"}, patch: "metadata: {ownerReferences: null, " + keptMarks("permanent", "$tenant", "$uid", "$resource") + "}"},
+	{on: []string{"Secret"}, names: []string{"Secret", "Team", "App"}, patch: "metadata: {" + keptMarks("$uid", "$namespace", "$uid", "$resource") + "}"},
+}
+
+// keptMarks returns the metadata of a detached kept Secret, in YAML without braces.
+func keptMarks(keptFor, team, formerOwner, resource string) string {
+	return fmt.Sprintf("labels: {%s: '%s', %s: 'true', %s: '%s'}, annotations: {%s: '%s', %s: %s}",
+		xr.LabelKeptFor, keptFor, holdtest.LabelLeftover, v1.LabelClaimNamespace, team,
+		v1.AnnotationDetached, formerOwner, v1.AnnotationCompositionResourceName, resource)
 }
 
 // disguises are the annotations with which an object can pose as the resource "data".
@@ -154,6 +167,7 @@ func newAttacker(t *testing.T, seed uint64) *attacker {
 	unclaimed := platform.AddUnclaimedXR()
 	neighbor := platform.AddTenant()
 	provider := buckettest.Start(neighbor.Env.Env)
+	leaveKeptSecrets(platform, neighbor, provider)
 	const all = "app: true, admin: true, child: true"
 	roots := []*unstructured.Unstructured{neighbor.AddClaim("db", all), neighbor.AddClaim("deep", all+", nested: true"), neighbor.AddApp("app", all)}
 	shop := neighbor.AddApp("shop", "store: Bucket")
@@ -174,6 +188,33 @@ func newAttacker(t *testing.T, seed uint64) *attacker {
 	a.unclaimed = unclaimed
 	a.targets = a.objectsOfOthers()
 	return a
+}
+
+// The neighbor's claim and App with these names have left kept Secrets.
+const (
+	keptClaimName = "kept"
+	keptAppName   = "kept-shop"
+	keptSpec      = "app: true, admin: true, named: true, orphan: true"
+)
+
+func leaveKeptSecrets(platform tenanttest.Platform, neighbor *tenanttest.Tenant, provider *buckettest.Provider) {
+	roots := []*unstructured.Unstructured{neighbor.AddClaim(keptClaimName, keptSpec), neighbor.AddApp(keptAppName, keptSpec)}
+	for _, root := range roots {
+		neighbor.WaitCondition(root, "Healthy", "True", "ResourcesHealthy")
+	}
+	neighbor.Settle(platform.Namespace)
+	for _, root := range roots {
+		neighbor.Delete(root)
+	}
+	neighbor.Eventually("the deletion of the orphaning Buckets", func() (bool, string) { return len(provider.List()) == 0, fmt.Sprint(provider.List()) })
+	for _, secret := range []*corev1.Secret{
+		platform.PlainSecret(keptClaimName+"-admin", nil), neighbor.PlainSecret(keptClaimName+"-app", nil), neighbor.PlainSecret(keptAppName+"-app", nil),
+	} {
+		neighbor.Eventually("the kept Secret "+secret.Name, func() (bool, string) {
+			stored := neighbor.Get(secret)
+			return xr.KeptFor(stored) != "" && len(stored.GetOwnerReferences()) == 0, fmt.Sprint(stored)
+		})
+	}
 }
 
 func (a *attacker) list(namespace string, kinds ...schema.GroupVersionKind) (objects []unstructured.Unstructured) {
@@ -231,10 +272,25 @@ func (a *attacker) borrowBucketNames(disguise string) {
 // takerName is the claim whose resource "admin" has the name of the platform's own Secret.
 const takerName = "taker"
 
-// askForOthersObjects makes requests that need no forgery, and then deletes them with a confirmation.
+// forgeKeptSecrets creates Secrets that pose as the kept resource "admin". They have the names that the XRs of
+// askForOthersObjects desire, in the platform's namespace or in the tenant's.
+func (a *attacker) forgeKeptSecrets() {
+	formerOwner := a.Get(a.platform.PlainSecret(keptClaimName+"-admin", nil)).GetAnnotations()[v1.AnnotationDetached]
+	for _, name := range []string{takerName + "-admin", keptClaimName + "-admin", keptClaimName + "-app", keptAppName + "-app"} {
+		team := []string{a.Namespace, a.Namespace, a.neighbor.Namespace}[a.random.IntN(3)]
+		forged := &unstructured.Unstructured{Object: a.ParseYAML("{apiVersion: v1, kind: Secret, metadata: {namespace: %s, name: %s, %s}}",
+			a.Namespace, name, keptMarks("permanent", team, formerOwner, "admin"))}
+		a.Must(client.IgnoreNotFound(a.Editor.Delete(a.T.Context(), forged)))
+		a.Must(a.Editor.Create(a.T.Context(), forged))
+	}
+}
+
+// askForOthersObjects makes requests that forge nothing, and then deletes them with a confirmation.
 func (a *attacker) askForOthersObjects() {
 	requests := []*unstructured.Unstructured{
 		a.AddClaim(takerName, "admin: true, named: true"),
+		a.AddClaim(keptClaimName, fmt.Sprintf("%s, echo: %t", keptSpec, a.random.IntN(2) == 0)),
+		a.AddApp(keptAppName, keptSpec),
 		a.AddClaim("binder", fmt.Sprintf("resourceRef: {apiVersion: %s, kind: %s, name: %s}", a.unclaimed.GetAPIVersion(), a.unclaimed.GetKind(), a.unclaimed.GetName())),
 	}
 	for i, name := range a.buckets {
@@ -274,7 +330,7 @@ func (a *attacker) forge(f forgery) {
 		target := targets[a.random.IntN(len(targets))]
 		a.edit(&obj, strings.NewReplacer(
 			"$apiVersion", target.GetAPIVersion(), "$kind", target.GetKind(), "$namespace", target.GetNamespace(), "$name", target.GetName(),
-			"$uid", string(target.GetUID()), "$resource", resources[a.random.IntN(len(resources))],
+			"$uid", string(target.GetUID()), "$tenant", a.Namespace, "$resource", resources[a.random.IntN(len(resources))],
 		).Replace(f.patch))
 	}
 	a.Settle(a.platform.Namespace)
