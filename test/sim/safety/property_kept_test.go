@@ -35,7 +35,7 @@ var departures = []keptMove{
 var returns = []keptMove{
 	{"recreate the root", (*holdtest.Databases).OrphanAndDelete},
 	{"import twice", (*holdtest.Databases).ImportTwice},
-	{"hand over", func(env *holdtest.Databases) {
+	{"hand a claim over, or apply an XR again without the policy", func(env *holdtest.Databases) {
 		if !env.Claimed { // A namespaced XR reaches no Secret of another namespace.
 			env.ReapplyWithoutPolicy()
 			return

@@ -94,6 +94,7 @@ func expectOnlySecret(env *holdtest.Databases) corev1.Secret {
 }
 
 func TestXRUsesNoKeptSecretUntilItHasSavedACopy(t *testing.T) {
+	label.Mark(t, label.Long)
 	t.Parallel()
 	for _, source := range []holdtest.Source{holdtest.Published, holdtest.Composed} {
 		t.Run(string(source), func(t *testing.T) {

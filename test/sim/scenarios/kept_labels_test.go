@@ -70,6 +70,7 @@ func TestImporterThatOrphanedKeepsItsPasswordsAsAnObserver(t *testing.T) {
 }
 
 func TestResourceThatHasOnlyObservedLeavesNoSecret(t *testing.T) {
+	label.Mark(t, label.Long)
 	label.Mark(t, label.Real)
 	inEachLayout(t, importable, func(env *holdtest.Databases) {
 		createDatabases(env)
@@ -107,6 +108,7 @@ func TestSecretStaysHoweverAnOrphaningResourceNamesIt(t *testing.T) {
 }
 
 func TestSecretStaysIfAClusterScopedResourceNamesItWithoutANamespace(t *testing.T) {
+	label.Mark(t, label.Long)
 	framework.Scenario(t, func(t *testing.T) {
 		env := holdtest.NewDatabases(framework.Parallel(t), holdtest.Layout{Claimed: true}, holdtest.ChartValue)
 		env.Edit = func(db map[string]any) { unstructured.RemoveNestedField(db, "spec", "forProvider", "namespace") }

@@ -113,6 +113,7 @@ func TestTwentyRecreationsOfAClaimGrowNoSecretAndLeaveOneCopyOfEach(t *testing.T
 }
 
 func TestSelectorListsOnlyTheSecretsThatAreLeftOver(t *testing.T) {
+	label.Mark(t, label.Long)
 	inEachLayout(t, commonSources, func(env *holdtest.Databases) {
 		env.Create(env.PlainSecret("unrelated", map[string]string{"password": "unrelated"}))
 		env.OrphanAndDelete()
