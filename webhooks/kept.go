@@ -58,14 +58,10 @@ type keptHandler struct {
 	teardown *teardownHandler
 }
 
-// Handle implements admission.Handler. A client can forge a request, so the response reveals nothing without the UID.
-func (h *keptHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
+// handle reveals nothing without the UID, because a client can forge a request.
+func (h *keptHandler) handle(ctx context.Context, req admission.Request, old *metav1.PartialObjectMetadata) admission.Response {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
-	old := &metav1.PartialObjectMetadata{}
-	if err := json.Unmarshal(req.OldObject.Raw, old); err != nil {
-		return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
-	}
 	objects := h.client.Resource(schema.GroupVersionResource(req.Resource)).Namespace(old.Namespace)
 	obj, err := objects.Get(ctx, old.Name, metav1.GetOptions{})
 	if err == nil && obj.GetUID() == old.UID {

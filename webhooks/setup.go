@@ -206,8 +206,8 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 	s.Register(guardPath, &admission.Webhook{Handler: stored.require(guard.handle, protection.HowToConfirm)})
 	// The next three need no stored object. They answer from the request, unless it has the UID of the XR that they name.
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
-	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
-	s.Register(keptPath, &admission.Webhook{Handler: &keptHandler{client: c.Dynamic, teardown: teardown}})
+	s.Register(teardownPath, &admission.Webhook{Handler: decoding(teardown.handle)})
+	s.Register(keptPath, &admission.Webhook{Handler: decoding((&keptHandler{client: c.Dynamic, teardown: teardown}).handle)})
 	s.Register(finalizerPath, &admission.Webhook{Handler: admission.HandlerFunc(keepFinalizer)})
 	if c.Providers != nil {
 		s.Register(providerPath, &admission.Webhook{Handler: stored.require(providerHandler(c.Providers), protection.HowToConfirm)})

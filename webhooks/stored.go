@@ -43,11 +43,7 @@ type deletionCheck func(ctx context.Context, req admission.Request, obj *metav1.
 //
 // remedy returns the advice for an object of a kind that cannot be read. It may be nil.
 func (s storedObjects) require(next deletionCheck, remedy func(kind string, annotations map[string]string) string) admission.HandlerFunc {
-	return func(ctx context.Context, req admission.Request) admission.Response {
-		obj := &metav1.PartialObjectMetadata{}
-		if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
-			return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
-		}
+	return decoding(func(ctx context.Context, req admission.Request, obj *metav1.PartialObjectMetadata) admission.Response {
 		switch isStored, err := s.has(ctx, schema.GroupVersionKind(req.Kind), obj); {
 		case apierrors.IsForbidden(err):
 			// A denial could be false forever. The operator can read XRs and namespaces, so the handler can
@@ -62,6 +58,16 @@ func (s storedObjects) require(next deletionCheck, remedy func(kind string, anno
 			return deny(http.StatusServiceUnavailable, metav1.StatusReasonServiceUnavailable, message)
 		case !isStored:
 			return admission.Allowed("")
+		}
+		return next(ctx, req, obj)
+	})
+}
+
+func decoding(next deletionCheck) admission.HandlerFunc {
+	return func(ctx context.Context, req admission.Request) admission.Response {
+		obj := &metav1.PartialObjectMetadata{}
+		if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
+			return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
 		}
 		return next(ctx, req, obj)
 	}

@@ -5,7 +5,6 @@ package webhooks
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -74,14 +73,9 @@ type guardingXR struct {
 	client dynamic.ResourceInterface
 }
 
-// Handle implements admission.Handler.
-func (h *teardownHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
+func (h *teardownHandler) handle(ctx context.Context, req admission.Request, obj *metav1.PartialObjectMetadata) admission.Response {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
-	obj := &metav1.PartialObjectMetadata{}
-	if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
-		return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
-	}
 	owner, err := h.holder(ctx, obj)
 	if err != nil {
 		return admission.Errored(http.StatusInternalServerError, fmt.Errorf("cannot check the deletion policy of the object's XR: %w", err))

@@ -110,15 +110,13 @@ func DeleteAll(ctx context.Context, r *Request) (err error) {
 func (c *Composer) release(ctx context.Context, r *Request) error {
 	v := r.withoutPipeline()
 	var readErr, err error
-	v.Observed, readErr = observe.Found(ctx, r.Client, &v.Job)
-	if errors.Is(readErr, model.ErrOrphaned) {
+	if v.Observed, readErr = observe.Found(ctx, r.Client, &v.Job); errors.Is(readErr, model.ErrOrphaned) {
 		readErr = nil
 	}
 	v.Plan = plan.Release(&v.Job, &v.Observed)
 	v.Results, err = execute.Removals(ctx, r.Client, v)
-	err = errors.Join(readErr, err)
 	v.Plan.EndsTeardown = !v.Results.InUse
-	if err = c.recordAndTrack(ctx, r, err); err == nil || apierror.IsWatchStarting(err) || errors.Is(err, model.ErrYielded) {
+	if err = c.recordAndTrack(ctx, r, errors.Join(readErr, err)); err == nil || apierror.IsWatchStarting(err) || errors.Is(err, model.ErrYielded) {
 		return err
 	}
 	log.FromContext(ctx).Info("Cannot release all resources", "error", err.Error())

@@ -5,7 +5,6 @@ package protection
 
 import (
 	"fmt"
-	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -87,16 +86,11 @@ func orphansResources(obj *unstructured.Unstructured, policy metav1.DeletionProp
 
 // DataOf returns what deleting an XR would destroy, given its resources. Of two versions of a resource,
 // the first counts. A nested XR or claim contributes the summary in its status.
-func (r *Rules) DataOf(parent *unstructured.Unstructured, resources []*unstructured.Unstructured) xr.ProtectedData {
-	return r.DataIn(parent, slices.Values(resources))
-}
-
-// DataIn is like DataOf, and needs only one resource at a time.
-func (r *Rules) DataIn(parent *unstructured.Unstructured, resources iter.Seq[*unstructured.Unstructured]) (data xr.ProtectedData) {
+func (r *Rules) DataOf(parent *unstructured.Unstructured, resources []*unstructured.Unstructured) (data xr.ProtectedData) {
 	subject := newParent(parent)
 	seen := sets.New(parent.GetUID())
 	allOrphan := true
-	for obj := range resources {
+	for _, obj := range resources {
 		if seen.Has(obj.GetUID()) {
 			continue
 		}
@@ -111,7 +105,7 @@ func (r *Rules) DataIn(parent *unstructured.Unstructured, resources iter.Seq[*un
 		} else if r.losesData(subject, obj) {
 			data.Count++
 			data.Resources = append(data.Resources, xr.IDOf(obj).String())
-			allOrphan = allOrphan && OrphansWithXR(obj) && !IsObserver(obj) // An observer keeps no Secret.
+			allOrphan = allOrphan && OrphansWithXR(obj) && MayHavePassword(obj)
 		}
 	}
 	slices.Sort(data.Resources)

@@ -117,11 +117,13 @@ func wasNeverCreated(obj *unstructured.Unstructured) bool {
 	if reason := status.GetCondition("LastAsyncOperation").Reason; reason == "AsyncCreateFailure" || reason == "ApplyFailure" {
 		return true
 	}
-	return obj.GetAnnotations()["crossplane.io/external-create-failed"] != "" && !HasCreated(obj)
+	return obj.GetAnnotations()["crossplane.io/external-create-failed"] != "" && !hasCreated(obj)
 }
 
-// HasCreated reports whether the provider of an MR has created its external resource.
-func HasCreated(obj *unstructured.Unstructured) bool {
+// MayHavePassword is false for an MR that has only ever observed, and has therefore generated no password.
+func MayHavePassword(mr *unstructured.Unstructured) bool { return hasCreated(mr) || !IsObserver(mr) }
+
+func hasCreated(obj *unstructured.Unstructured) bool {
 	return obj.GetAnnotations()["crossplane.io/external-create-succeeded"] != ""
 }
 

@@ -4,7 +4,6 @@
 package protection
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 
@@ -58,9 +57,9 @@ func DetachPatch(obj *unstructured.Unstructured) map[string]any {
 	} else if IsKept(obj) {
 		labels[xr.LabelLeftover] = "true"
 	}
-	var owner string
-	for _, ref := range obj.GetOwnerReferences() {
-		owner = cmp.Or(obj.GetAnnotations()[v1.AnnotationDetached], string(ref.UID))
+	owner := obj.GetAnnotations()[v1.AnnotationDetached]
+	if refs := obj.GetOwnerReferences(); owner == "" && len(refs) > 0 {
+		owner = string(refs[0].UID)
 	}
 	if controller := metav1.GetControllerOfNoCopy(obj); controller != nil {
 		owner = string(controller.UID)
@@ -100,7 +99,7 @@ func IsKept(obj *unstructured.Unstructured) bool {
 // KeepPatch precedes the deletion of an object for which IsKept is true. An MR is set to orphan, and can then be
 // deleted. A detached one would keep its ProviderConfig in use, and would compete with a successor.
 func KeepPatch(obj *unstructured.Unstructured) map[string]any {
-	if spec, isManaged := OrphanSpec(obj); isManaged {
+	if spec, _ := OrphanSpec(obj); !IsSecret(obj) {
 		return map[string]any{"spec": spec}
 	}
 	return DetachPatch(obj)

@@ -33,7 +33,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
-	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -312,7 +311,6 @@ func TestOffboardedNamespaceKeepsItsSecretsUntilItIsConfirmed(t *testing.T) {
 	env := &wholeEnv{pruneEnv: newPruneEnvOf(framework.New(t))}
 	claim := env.Object(framework.TeamKind, "shop")
 	resources := env.database(buckettest.ClusterBucketKind, buckettest.ClusterLoginKind, env.Namespace)
-	holdtest.Orphaning(resources["db"].(map[string]any))
 	claim.Object["spec"] = map[string]any{"resources": resources, "compositionRef": map[string]any{"name": env.teams.Name}}
 	env.start(claim)
 	env.Settle()

@@ -45,8 +45,7 @@ func classOf(subject protection.Subject, rules *protection.Rules, n *model.Node)
 }
 
 // KeepsSecrets reports whether the object is a managed resource whose Secrets must outlast it, because its
-// external resource does. An observer has generated no password, unless it created that resource earlier.
+// external resource does.
 func KeepsSecrets(job *model.Job, rules *protection.Rules, n *model.Node) bool {
-	mayHavePassword := !protection.IsObserver(n.Object) || protection.HasCreated(n.Object)
-	return protection.Orphans(n.Object) && mayHavePassword && ClassOf(job, rules, n) != protection.Exempt
+	return protection.Orphans(n.Object) && protection.MayHavePassword(n.Object) && ClassOf(job, rules, n) != protection.Exempt
 }

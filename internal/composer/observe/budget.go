@@ -16,27 +16,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// A readMode says what a reader returns once the reconcile has used up its budget.
-type readMode uint8
-
-const (
-	// refuse returns an error.
-	refuse readMode = iota
-	// skim returns outlines, so that no size prevents the XR's deletion.
-	skim
-	// peek returns whole objects, which the caller must not keep.
-	peek
-)
-
 // get returns a cached object, or nil.
 func (r *reader) get(ctx context.Context, objects cluster.Objects, ref dependency.Reference) (*unstructured.Unstructured, error) {
 	read := func() (*unstructured.Unstructured, error) { return objects.Get(ctx, ref.Namespace, ref.Name) }
-	switch r.mode {
-	case skim:
+	if r.skims {
 		return r.client.Budget.Skim(read, outline)
-	case peek:
-		return r.client.Budget.Peek(read)
-	case refuse:
 	}
 	return read()
 }
@@ -44,7 +28,7 @@ func (r *reader) get(ctx context.Context, objects cluster.Objects, ref dependenc
 // keep is like get for an object from the API server, which may be nil. It can be far larger than the cached one,
 // because it has all managed fields.
 func (r *reader) keep(live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	if r.mode == skim || live == nil {
+	if r.skims || live == nil {
 		return r.client.Budget.Skim(func() (*unstructured.Unstructured, error) { return live, nil }, outline)
 	}
 	if err := r.client.Budget.CountObject(live); err != nil {
@@ -65,7 +49,7 @@ func (r *reader) live(ctx context.Context, ref dependency.Reference, resource sc
 // budgetErr returns an error if the reconcile lacks an object that it would have read. Some reads tolerate errors, and
 // Host.ControlledBy returns none, so each observation must end with this check.
 func (r *reader) budgetErr() error {
-	if r.mode == skim {
+	if r.skims {
 		return r.client.Budget.SkimErr()
 	}
 	return r.client.Budget.Err()

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"slices"
 
-
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
@@ -21,7 +20,7 @@ import (
 
 // Marked reads what the XR's marks depend on. It reads no resource again that the stages in v have observed or applied.
 func Marked(ctx context.Context, c *cluster.Client, job *model.Job, v *model.Values) *model.Marked {
-	s := &markReader{client: c, mode: skim, job: job, state: job.State()}
+	s := &markReader{client: c, skims: true, job: job, state: job.State()}
 	out := &s.out
 	if out.Rules = v.Observed.Rules; out.Rules == nil {
 		out.Rules, _, out.Err = readRules(ctx, c)

@@ -44,7 +44,7 @@ func Resources(ctx context.Context, c *cluster.Client, job *model.Job, rediscove
 func Found(ctx context.Context, c *cluster.Client, job *model.Job) (model.Observed, error) {
 	o := newObserver(c, job, model.Observed{State: job.State()})
 	o.foundOnly = true
-	o.mode = skim
+	o.skims = true
 	err := o.observeAll(ctx)
 	return o.result(), err
 }

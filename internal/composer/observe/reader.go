@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -21,12 +22,15 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // A reader reads cached objects by references that tenants may have written.
 type reader struct {
 	client *cluster.Client
-	mode   readMode
+	// skims makes the reader return outlines instead of an error once the reconcile has used up its budget, so that
+	// no size prevents the XR's deletion.
+	skims bool
 	// related lists the references that were read.
 	related []dependency.Reference
 	// misprobed holds the results of probeOnce that no watch will answer.
@@ -75,6 +79,26 @@ func (r *reader) read(ctx context.Context, ref dependency.Reference) (*model.Obs
 	}
 	object, err := r.get(ctx, objects, ref)
 	return observationOf(ref, objects, object), err
+}
+
+func readRules(ctx context.Context, c *cluster.Client) (rules *protection.Rules, versions map[string]string, _ error) {
+	var all watchv1alpha1.ProtectionPolicyList
+	if err := c.Cache.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, nil, fmt.Errorf("cannot list ProtectionPolicies: %w", err)
+	}
+	versions = make(map[string]string, len(all.Items))
+	for i := range all.Items {
+		versions[all.Items[i].Name] = all.Items[i].ResourceVersion
+	}
+	return protection.NewRules(all.Items), versions, nil
+}
+
+func readDefinitions(ctx context.Context, c *cluster.Client) (model.Definitions, error) {
+	var all v1.CompositeResourceDefinitionList
+	if err := c.Cache.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("cannot list CompositeResourceDefinitions: %w", err)
+	}
+	return all.Items, nil
 }
 
 // observationOf returns nil if the object is nil.

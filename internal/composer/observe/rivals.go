@@ -109,7 +109,7 @@ func (s *markReader) rivalOf(ctx context.Context, search *rivalSearch, o *model.
 	}
 	whole := o.Object
 	if s.client.Budget.Err() != nil { // An outline lacks the address.
-		if whole, err = (&reader{client: s.client, mode: peek}).get(ctx, objects, o.Ref); err != nil {
+		if whole, err = s.client.Budget.Peek(func() (*unstructured.Unstructured, error) { return objects.Get(ctx, o.Ref.Namespace, o.Ref.Name) }); err != nil {
 			return rival{}, err
 		}
 	}
@@ -171,7 +171,7 @@ func controllerOf(obj *unstructured.Unstructured) types.UID {
 // dependIfOutside reports whether none of the UIDs is under the root XR. Labels would not prove that.
 func (s *rivalSearch) dependIfOutside(ctx context.Context, ref dependency.Reference, uids ...types.UID) (bool, error) {
 	if s.inside == nil {
-		tree := &surveyor{client: s.client, mode: s.mode, job: s.job}
+		tree := &surveyor{client: s.client, skims: s.skims, job: s.job}
 		inside, err := tree.underRoot(ctx)
 		s.related = append(s.related, tree.related...)
 		if apierror.IsWatchStarting(err) {

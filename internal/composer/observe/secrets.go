@@ -27,6 +27,10 @@ import (
 // secretUsers has the managed resources that name each Secret.
 type secretUsers map[types.NamespacedName][]*model.Observation
 
+func (u secretUsers) names() []types.NamespacedName {
+	return slices.SortedFunc(maps.Keys(u), func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) })
+}
+
 // readSecrets sets Secrets.
 func (s *markReader) readSecrets(ctx context.Context) error {
 	users := secretUsers{}
@@ -45,8 +49,11 @@ func (s *markReader) readSecrets(ctx context.Context) error {
 			users[name] = append(users[name], o)
 		}
 	}
+	if len(users) == 0 {
+		return nil // Such an XR must not start a watch of Secrets.
+	}
 	s.addFormerSecrets(ctx, users)
-	for _, name := range slices.SortedFunc(maps.Keys(users), func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) }) {
+	for _, name := range users.names() {
 		if err := s.addSecret(ctx, name, users[name], declarers[name]); err != nil {
 			return fmt.Errorf("cannot keep Secret %q: %w", name, err)
 		}
@@ -70,16 +77,13 @@ func (s *markReader) namedSecrets(mr *unstructured.Unstructured) (names []types.
 	return names
 }
 
-// addFormerSecrets adds the Secrets that are kept for the XR's resources, but are not named any more, as after a
-// rotation. It finds none if no Secret is named, because such an XR must not start a watch of Secrets.
+// addFormerSecrets adds the Secrets that are kept for the XR's resources, but are not named any more, as after a rotation.
 func (s *markReader) addFormerSecrets(ctx context.Context, users secretUsers) {
-	var objects cluster.Objects
-	for name := range users { // Any of them leads to the informer, and addSecret meets the same error.
-		if _, err := s.probeOnce(ctx, model.SecretRef(name)); err == nil {
-			objects, _, _ = s.depend(ctx, model.SecretRef(name))
-		}
-		break
+	ref := model.SecretRef(users.names()[0]) // Any of them leads to the informer, and addSecret meets the same error.
+	if _, err := s.probeOnce(ctx, ref); err != nil {
+		return
 	}
+	objects, _, _ := s.depend(ctx, ref)
 	index, isIndexed := objects.(cluster.IndexedObjects)
 	for _, o := range s.own {
 		if !isIndexed || !protection.IsManaged(o.Object) {

@@ -69,7 +69,10 @@ func (m *marker) keeperOf(s model.UsedSecret) types.UID {
 // goesOnKeeping is also true for a managed resource that only observes by now, and for a Secret that it has written
 // under a former name.
 func (m *marker) goesOnKeeping(mr *model.Observation, s model.UsedSecret) bool {
-	if mr.IsTerminating() || xr.IsPausedByHold(mr.Object) {
+	switch {
+	case xr.IsPausedByHold(m.XR.Unstructured):
+		return true // A prune labels the Secrets before it sets their resources to orphan.
+	case isLeaving(mr.Object):
 		return protection.OrphansWithXR(mr.Object)
 	}
 	uses := slices.Contains(s.Users, mr) || protection.OwnsSecret(mr.Object, s.Object)
@@ -127,17 +130,19 @@ func (m *marker) markLeftover(s model.UsedSecret, keeper types.UID, labels, anno
 	case len(owners) > 0, len(s.Users) == 0, marked != "":
 	case xr.KeptFor(s.Object) == "":
 		labels[xr.LabelLeftover] = "true"
-	case !isOwnMark && !xr.Of(s.Object).IsComposed():
+	case !isOwnMark:
 		labels[xr.LabelLeftover] = "true"
 		annotations[v1.AnnotationDetached] = s.Users[0].Object.GetUID()
 	}
 }
 
+// isLeaving is also true for an object that a prune or a hold has paused.
+func isLeaving(obj *unstructured.Unstructured) bool {
+	return obj.GetDeletionTimestamp() != nil || xr.IsPausedByHold(obj)
+}
+
 // stays reports whether nothing is about to delete the XR and, unless it is nil, one of its resources.
 func (m *marker) stays(o *model.Observation) bool {
-	isLeaving := func(obj *unstructured.Unstructured) bool {
-		return obj.GetDeletionTimestamp() != nil || xr.IsPausedByHold(obj)
-	}
 	return !isLeaving(m.XR.Unstructured) && (o == nil || !isLeaving(o.Object))
 }
 

@@ -57,6 +57,7 @@ func TestMarks(t *testing.T) {
 		"uses a leftover":         {secret: "labels: {KEPT: permanent, TEAM: team, LEFT: 'true'}", want: `update s {"LEFT":null}`},
 		"leaves a leftover":       {xr: "DELETING", secret: "labels: {KEPT: permanent, TEAM: team}", want: `update s {"LEFT":"true"} {"DETACHED":"db"}`},
 		"leaves it only once":     {xr: "DELETING", secret: "labels: {KEPT: permanent, TEAM: team}, annotations: {DETACHED: db}"},
+		"is about to be orphaned": {xr: held, policy: "'*'", secret: "labels: {KEPT: db, LEFT: 'true'}", want: `update s {"TEAM":"team"}`},
 		"has two stored entries":  {policy: "'*'", secret: kept + ", annotations: {kept-for.crosswatch.io/gone: a}", want: `update s {"KEPT":"permanent"} {"kept-for.crosswatch.io/gone":null}`},
 		"cannot be read":          {policy: "'*'", secret: kept, isPartial: true},
 		"is shared":               {policy: "'*'", shared: true, want: `update db {"KEPT":"db"}`},
@@ -86,7 +87,7 @@ func TestMarks(t *testing.T) {
 		if got, want := describeWrites(slices.Concat(marks.Labels, marks.Guards, marks.Releases)), abbreviations.Replace(c.want); got != want {
 			t.Errorf("the database %s: got %s, want %s", name, got, want)
 		}
-		if hasData := c.xr == "" && c.policy != "Observe"; (marks.ProtectedData.Count == 1) != hasData {
+		if hasData := c.xr != "DELETING" && c.policy != "Observe"; (marks.ProtectedData.Count == 1) != hasData {
 			t.Errorf("the database %s: got the protected data %q", name, marks.ProtectedData)
 		}
 	}

@@ -64,11 +64,5 @@ func keepWrites(job *model.Job, o *model.Observation) []model.Write {
 	if protection.IsSecret(o.Object) {
 		return []model.Write{detach(o)}
 	}
-	return append([]model.Write{setToOrphan(o, map[string]any{})}, deleteWrites(job, model.Delete, o)...)
-}
-
-// setToOrphan adds the policies of a managed resource to a patch.
-func setToOrphan(o *model.Observation, patch map[string]any) model.Write {
-	patch["spec"], _ = protection.OrphanSpec(o.Object)
-	return model.Write{Op: model.Orphan, Object: o, Patch: patch}
+	return append([]model.Write{{Op: model.Orphan, Object: o, Patch: protection.KeepPatch(o.Object)}}, deleteWrites(job, model.Delete, o)...)
 }

@@ -34,7 +34,8 @@ func labelRivaled(job *model.Job, o, rival *model.Observation) []model.Step {
 	case o.IsTerminating(), orphans && job.XR.IsDeleting():
 		return nil
 	case mustLabel && job.XR.IsDeleting() && teardown != ByPipeline && !job.XR.HasFinalizer(metav1.FinalizerOrphanDependents):
-		write = setToOrphan(o, keptFor(o.Object.GetUID()))
+		write = model.Write{Op: model.Orphan, Object: o, Patch: keptFor(o.Object.GetUID())}
+		write.Patch["spec"], _ = protection.OrphanSpec(o.Object)
 	case mustLabel == isRivaled(o):
 		return nil
 	case mustLabel:

@@ -54,11 +54,9 @@ func DeleteAll(job *model.Job, observed *model.Observed) model.Plan {
 // Release leaves the resources of a deleting XR to the garbage collector. Under foreground propagation it deletes
 // the guarded resources instead, because the garbage collector backs off for many minutes after denials.
 func Release(job *model.Job, observed *model.Observed) model.Plan {
-	plan := deleting(job, observed, slices.DeleteFunc(observed.Controlled(), func(o *model.Observation) bool {
+	return deleting(job, observed, slices.DeleteFunc(observed.Controlled(), func(o *model.Observation) bool {
 		return !job.XR.HasFinalizer(metav1.FinalizerDeleteDependents) || !xr.IsGuardedBy(o.Object, job.XR)
 	}))
-	plan.EndsTeardown = true
-	return plan
 }
 
 func deleting(job *model.Job, observed *model.Observed, objects []*model.Observation) (plan model.Plan) {

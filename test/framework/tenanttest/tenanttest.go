@@ -166,7 +166,8 @@ func (p Platform) AddUnclaimedXR() *unstructured.Unstructured {
 	p.T.Helper()
 	x := p.Object(framework.XTeamKind, p.Namespace)
 	x.SetNamespace("")
-	x.Object["spec"] = p.ParseYAML("compositionRef: {name: %s}", p.composition("team"))
+	// An XR without references would look for lost resources, and list the objects that name it as their controller.
+	x.Object["spec"] = p.ParseYAML("{admin: true, compositionRef: {name: %s}}", p.composition("team"))
 	p.Create(x)
 	p.WaitCondition(x, "Healthy", "True", "ResourcesHealthy")
 	return x
