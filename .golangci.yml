@@ -225,6 +225,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/textlimit$
             - github.com/crosswatch-io/crosswatch/internal/function$
             - github.com/crosswatch-io/crosswatch/internal/kube/gitops$
+            - github.com/crosswatch-io/crosswatch/internal/kube/usage$
             - github.com/crosswatch-io/crosswatch/internal/ops/schedule$
             - github.com/crosswatch-io/crosswatch/internal/ops/spec$
             - github.com/crosswatch-io/crosswatch/internal/preview$

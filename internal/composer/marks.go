@@ -6,6 +6,7 @@ package composer
 import (
 	"context"
 	"errors"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -38,7 +39,7 @@ func mark(ctx context.Context, r *Request, endsTeardown bool) error {
 	in := observe.Marked(ctx, r.Client, &v.Job, &r.Values)
 	in.EndsTeardown = endsTeardown
 	marks := plan.Marks(&v.Job, in)
-	v.Plan.Removals = append(marks.Labels, marks.Guards...)
+	v.Plan.Removals = slices.Concat(marks.Labels, marks.Guards)
 	results, err := execute.Removals(ctx, r.Client, v)
 	if v.Plan.Removals = marks.Releases; err == nil && !results.CacheStale {
 		_, err = execute.Removals(ctx, r.Client, v)
@@ -73,5 +74,5 @@ func markAfter(ctx context.Context, r *Request, failure error) error {
 
 // Wrote returns the objects that the reconcile has modified. It includes the XR only if its references have changed.
 func (r *Request) Wrote() []dependency.Write {
-	return append(r.marking.wrote, r.Values.Results.Wrote...)
+	return slices.Concat(r.marking.wrote, r.Values.Results.Wrote)
 }

@@ -58,7 +58,7 @@ func TestOperatorKeepsWhatFormat2Stored(t *testing.T) {
 	u.WaitReconciled(remaining.OfKind("App", "XTeam"))
 	u.waitMigrated()
 	u.ExpectObjects(withoutMarks(remaining))
-	u.ExpectStatuses(remaining, keptFields)
+	u.ExpectStatuses(remaining, keptFields, "double", "pruned", "recreated", "single", "payments", "payments-zm9r5")
 	u.ExpectNoAdditions()
 	u.ExpectBuckets()
 	if t.Failed() {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -109,7 +110,7 @@ func TestXRUsesNoKeptSecretUntilItHasSavedACopy(t *testing.T) {
 				}})
 				defer copying.Heal()
 				env.Submit(holdtest.Orphan)
-				env.Eventually("repeated attempts to save the copy", func() (bool, string) { return copying.Hits() > 1, fmt.Sprint(copying.Hits()) })
+				env.Eventually("repeated attempts to save the copy", func() (bool, string) { return copying.Hits() > 1, strconv.Itoa(copying.Hits()) })
 				env.WaitSyncError(env.Current())
 				env.Provider.Poll()
 				env.WaitDetached(secret)
