@@ -49,6 +49,7 @@ nav:
   - compose/packages.md
 - Protect data:
   - protect/safeguards.md
+  - protect/passwords.md
   - protect/not-protected.md
   - protect/teardowns.md
 - Change:
