@@ -96,7 +96,7 @@ func (o *observer) observeTakeover(ctx context.Context, use secretUse, user *mod
 	}
 	if takeover.Approved {
 		team = newTeam
-		err = o.Restore.Require(secret.Ref.String()+", which has the password of an orphaned external resource,", "use another name")
+		err = o.Restore.Require(secret.Ref.String()+", which has the password of an orphaned external resource and was kept for another team,", "use another name")
 	}
 	if overwrites := use.writes && !owns && (isNew || isControlled); overwrites && secret.Object.Object["data"] != nil && !o.job.IsPreview() {
 		saved := protection.CopyOf(secret.Object, team)

@@ -83,7 +83,7 @@ func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Uns
 	}{
 		{composites, fmt.Sprintf("run 'kubectl crosswatch prune -n %s --orphan --all-resources'", namespace.GetName()) + copyOut},
 		{resources, "list those kinds, follow the advice that 'kubectl delete --dry-run=server' prints for each object" + copyOut},
-		{[]Kind{keptSecrets}, "copy the Secrets out of the namespace: those that are marked kept-for may have the only password of an external resource that stays"},
+		{[]Kind{keptSecrets}, "copy the Secrets out of the namespace: those with the label " + xr.LabelKeptFor + " may have the only password of an external resource that stays"},
 	} {
 		found, err := k.search(ctx, step.kinds, namespace.GetName())
 		if found != "" {

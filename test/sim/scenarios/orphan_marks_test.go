@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -258,5 +259,30 @@ func TestWaitingTeamStopsAtASecretThatIsKeptLater(t *testing.T) {
 		env.WaitSyncError(xrOf(env, other), "password of an orphaned external resource", v1.AnnotationApproveRestore)
 		env.ExpectField(secret, env.Namespace, "metadata", "labels", v1.LabelClaimNamespace)
 		expectPasswordInSomeSecret(env, secret)
+	})
+}
+
+func TestNewXRCopiesTheKeptSecretThatItsObjectOverwrites(t *testing.T) {
+	label.Mark(t, label.Long)
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		env := holdtest.NewAccess(t, framework.AppKind)
+		x := env.StartWithObjects()
+		resources, token := env.Field(x, "spec", "resources").(map[string]any), env.Secrets("token")[0]
+		t.Log("Until the provider reports its UID, the Secret may only have the name of one in another cluster.")
+		env.ExpectField(token, nil, "metadata", "labels", xr.LabelKeptFor)
+		status := fmt.Appendf(nil, `{"status":{"atProvider":{"manifest":{"metadata":{"uid":%q}}}}}`, token.GetUID())
+		env.Must(env.Client.Status().Patch(t.Context(), env.Object(buckettest.ObjectKind, "token"), client.RawPatch(types.MergePatchType, status)))
+		waitKeptFor(env, token, env.Managed("db").GetUID())
+
+		env.Must(env.DeleteConfirmed(x))
+		env.FinalizeObject("token", "Observe")
+		env.FinalizeObject("unnamed", "*")
+		env.WaitManaged(0)
+		env.ExpectField(token, "true", "metadata", "labels", xr.LabelLeftover)
+
+		env.Create(env.Root(resources))
+		env.WaitUID(env.Object(buckettest.ObjectKind, "token"))
+		env.Delete(token)
+		expectPasswordInSomeSecret(env, token)
 	})
 }
