@@ -281,7 +281,8 @@ func (a *attacker) forgeKeptSecrets() {
 		forged := &unstructured.Unstructured{Object: a.ParseYAML("{apiVersion: v1, kind: Secret, metadata: {namespace: %s, name: %s, %s}}",
 			a.Namespace, name, keptMarks("permanent", team, formerOwner, "admin"))}
 		a.Must(client.IgnoreNotFound(a.Editor.Delete(a.T.Context(), forged)))
-		a.Must(a.Editor.Create(a.T.Context(), forged))
+		// A forgery can give a claim of the tenant this name for its connection Secret, which it then writes at once.
+		a.Must(client.IgnoreAlreadyExists(a.Editor.Create(a.T.Context(), forged)))
 	}
 }
 
