@@ -41,19 +41,19 @@ func mark(ctx context.Context, r *Request, endsTeardown bool) error {
 	marks := plan.Marks(&v.Job, in)
 	v.Plan.Removals = slices.Concat(marks.Labels, marks.Guards)
 	results, err := execute.Removals(ctx, r.Client, v)
-	if v.Plan.Removals = marks.Releases; err == nil && !results.CacheStale {
+	if err == nil && !results.CacheStale {
+		v.Plan.Removals = marks.Releases
 		_, err = execute.Removals(ctx, r.Client, v)
 	}
 	m := &r.marking
-	m.last, m.data = in, marks.ProtectedData
+	m.last = in
+	m.data = marks.ProtectedData
 	m.unsettled = m.unsettled || in.Err != nil || len(marks.Labels) > 0
 	m.wrote = append(m.wrote, results.Wrote...)
 	if results.CacheStale && v.Job.XR.IsDeleting() {
 		return r.Client.XR.Changed()
 	}
-	if err != nil {
-		in.Err = err
-	}
+	in.Err = errors.Join(in.Err, err) // markAfter repeats a call that has failed.
 	return in.Err
 }
 

@@ -112,7 +112,7 @@ func (e *executor) write(ctx context.Context, w model.Write) (done bool, err err
 	case model.Patch:
 		_, err = e.patch(ctx, w, false)
 	case model.Notify:
-		_, _ = e.patch(new(history.Buffer).Capture(ctx), w, false)
+		_, _ = e.patch(new(history.Buffer).Capture(ctx), w, false) // Another XR makes up for a failure, or the webhook ignores the label that remains.
 	case model.Resume:
 		w.Patch = guard.ResumePatch(w.Object.Object, w.Desired)
 		return e.update(ctx, w)

@@ -128,7 +128,8 @@ func (s *markReader) addLatest(ctx context.Context, o *model.Observation) error 
 	if err != nil && isPaused {
 		return err
 	}
-	if o.Object = cmp.Or(live, o.Object); live != nil || protection.Orphans(o.Object) {
+	o.Object = cmp.Or(live, o.Object)
+	if live != nil || protection.Orphans(o.Object) {
 		s.add(o)
 	}
 	return nil

@@ -98,7 +98,8 @@ func (o *observer) observeTakeover(ctx context.Context, use secretUse, user *mod
 		team = newTeam
 		err = o.Restore.Require(secret.Ref.String()+", which has the password of an orphaned external resource and was kept for another team,", "use another name")
 	}
-	if overwrites := use.writes && !owns && (isNew || isControlled); overwrites && secret.Object.Object["data"] != nil && !o.job.IsPreview() {
+	overwrites := use.writes && !owns && (isNew || isControlled)
+	if overwrites && secret.Object.Object["data"] != nil && !o.job.IsPreview() {
 		saved := protection.CopyOf(secret.Object, team)
 		if found, _ := o.read(ctx, model.ReferenceTo(saved)); found == nil { // The creation reports an error.
 			takeover.Copy = saved

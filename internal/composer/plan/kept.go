@@ -153,7 +153,8 @@ func (p *planner) takeovers() (steps []model.Step) {
 		if t.Copy != nil {
 			step.Writes = append(step.Writes, model.Write{Op: model.Copy, Object: t.Secret, Desired: t.Copy})
 		}
-		if labels := (map[string]any{}); t.Approved && !p.Job.IsPreview() {
+		if t.Approved && !p.Job.IsPreview() {
+			labels := map[string]any{}
 			setIfChanged(labels, v1.LabelClaimNamespace, t.Secret.Object.GetLabels()[v1.LabelClaimNamespace], xr.TeamOf(p.Job.XR.Unstructured))
 			step.Writes = append(step.Writes, model.Write{Op: model.Patch, Object: t.Secret, Patch: model.MetadataPatch("labels", labels)})
 		}

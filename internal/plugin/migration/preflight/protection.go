@@ -64,7 +64,7 @@ func (c *checker) reportKeptSecrets(mr *unstructured.Unstructured) {
 		if composer := c.parents[objectKey{secretKind.GroupKind(), secret.NamespacedName}]; composer != nil {
 			c.add(finding.Info, checkProtection, composer.object,
 				"These XRs compose a Secret that an orphaning managed resource names. Crosswatch keeps that Secret when the XR is deleted.",
-				"A new XR in the same namespace takes it back. To start with a new password, delete it. For a cluster-scoped XR without a claim, annotate the XRD with "+
+				"A new XR in the same namespace takes it back. For a cluster-scoped XR without a claim, annotate the XRD with "+
 					v1.AnnotationApproveRestore+".")
 		}
 	}
