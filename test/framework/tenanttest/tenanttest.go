@@ -264,6 +264,7 @@ func (t *Tenant) AddAppWithDecoy(name, decoyName, annotations string) (app, deco
 		"{apiVersion: v1, kind: ConfigMap, metadata: {namespace: %s, name: %s, annotations: {%s}}}", t.Namespace, decoyName, annotations)}
 	decoy.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(app, framework.AppKind)})
 	t.Must(t.Editor.Create(t.T.Context(), decoy))
+	t.Settle() // The App would drop a reference to an object that the operator's watch has not delivered yet.
 	t.Must(t.Edit(app, fmt.Sprintf(
 		"{metadata: {annotations: {%s: null}}, spec: {store: Bucket, crossplane: {resourceRefs: [{apiVersion: v1, kind: ConfigMap, name: %s}]}}}",
 		v1.AnnotationPaused, decoyName)))
