@@ -151,6 +151,8 @@ func (state *objectState) breakerDelay(cause *Cause, now time.Time) time.Duratio
 		return state.breaker.Wait(now)
 	case cause.exempt:
 		return 0
+	case !state.staleSince.IsZero():
+		return 0 // A reconcile that has already passed the breaker is waiting for the event of the XR's last write.
 	case cause.editsSpec, !state.breaker.IsLooping(breaker.Object{Kind: cause.Kind, Name: cause.Object}):
 		return state.breaker.ShortWait(now)
 	}

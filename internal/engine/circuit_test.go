@@ -184,6 +184,38 @@ func TestOpenCircuitDelaysEvents(t *testing.T) {
 	})
 }
 
+func TestOpenCircuitPassesTheEventThatAReconcileAwaits(t *testing.T) {
+	simulate(t, func(t *testing.T, admin *rest.Config) {
+		l := newLoopFixture(t, admin, "awaits", withoutRefill)
+		relabel := func() {
+			l.times++
+			l.obj.SetLabels(map[string]string{"times": strconv.Itoa(l.times)})
+			must(t, l.Client.Update(t.Context(), l.obj))
+		}
+		l.reconcile()
+		for !l.circuit().Open {
+			relabel()
+			l.reconcile(l.obj)
+		}
+
+		// The write is recorded before it is sent, so that the cache certainly lacks it.
+		version, err := strconv.Atoi(l.obj.GetResourceVersion())
+		must(t, err)
+		written := l.obj.DeepCopy()
+		written.SetResourceVersion(strconv.Itoa(version + 1))
+		l.c.Begin(l.name).Wrote(written)
+		if _, fresh := l.c.Begin(l.name).Object(); fresh {
+			t.Fatal("the reconcile does not wait for the cache")
+		}
+		relabel()
+		l.reconcile(l.obj)
+
+		relabel()
+		isDelayed := func() bool { return l.SeriesOf("result", "Dropped")["circuit_breaker_events_total"] == 1 }
+		l.Eventually(isDelayed, func() string { return "the circuit did not delay exactly the next event" })
+	})
+}
+
 func TestExemptEventsBypassOpenCircuit(t *testing.T) {
 	for name, act := range map[string]func(*loopFixture){
 		"NewRevision": func(l *loopFixture) {
