@@ -55,6 +55,7 @@ func TestPropagationPolicyOfTheRequestDoesNotReachTheXR(t *testing.T) {
 		claim := env.CreateClaim("db", map[string]any{"composeIn": env.Namespace})
 		env.WaitReady(claim)
 		xr, composed := env.XROf(claim), env.Composed()
+		env.ConfirmDeletion(claim) // Admission denies an unconfirmed request to orphan a claim's resources.
 		env.Must(env.Client.Delete(t.Context(), claim, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 		env.WaitDeleted(claim, xr, &composed[0])
 	})
