@@ -218,6 +218,10 @@ func TestDeniedDeletionIsNotReplayedAfterANestedXRIsDroppedAndRestored(t *testin
 		env.WaitHealthy(x)
 		env.ExpectIntact(cache)
 		env.ExpectData("cache")
+
+		// The Usage would deny the cleanup's deletion of the Cache.
+		env.Desire(x, outer)
+		usages.WaitDeleted(usage)
 	})
 }
 

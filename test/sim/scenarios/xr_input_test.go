@@ -21,6 +21,7 @@ import (
 )
 
 // expectWarnings waits until the object has exactly one warning event for each text, and none of them was repeated.
+// Call Settle before creating the object, which gets another warning if the operator has not seen its Composition.
 func expectWarnings(env *framework.Env, obj *unstructured.Unstructured, texts ...string) {
 	env.T.Helper()
 	uid := env.WaitUID(obj)
@@ -58,6 +59,7 @@ func TestAnnotationWithoutAnEffectGetsOneEvent(t *testing.T) {
 			return rsp, nil
 		})
 		env.CreateComposition(framework.AppKind, framework.Step("render", nil))
+		env.Settle()
 		x := env.CreateXR(framework.AppKind, "app", nil)
 		env.WaitReady(x)
 		env.MergePatch(x, `{"metadata":{"annotations":{%q:"True",%q:"1d"}}}`, v1.AnnotationPaused, v1.AnnotationPollInterval)
@@ -74,6 +76,7 @@ func TestClaimReportsAnIgnoredPauseAndSelector(t *testing.T) {
 		other := claimtest.Composition(env.Namespace+"-other", env.XRKind, env.Function)
 		other.Labels = map[string]string{"test": other.Name}
 		env.Create(other)
+		env.Settle()
 		claim := env.CreateClaim("db", map[string]any{"size": "s"})
 		env.WaitReady(claim)
 		x := env.XROf(claim)
@@ -123,6 +126,7 @@ func TestTextOfAFunctionIsEscapedAndShortened(t *testing.T) {
 			return rsp, nil
 		})
 		env.CreateComposition(framework.AppKind, framework.Step("render", nil))
+		env.Settle()
 		x := env.CreateXR(framework.AppKind, "app", nil)
 		if got := env.WaitCondition(x, "Checked", "True", "Done"); got != escaped {
 			t.Errorf("got the message %q, want %q", got, escaped)
