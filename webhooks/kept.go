@@ -22,8 +22,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/protection/consent"
+	"github.com/crosswatch-io/crosswatch/internal/protection/notice"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -54,7 +56,9 @@ func keptWebhook(e endpoint) admissionv1.ValidatingWebhook {
 // keptHandler applies protection.KeepPatch instead of letting Kubernetes delete a labeled object. The next
 // attempt then finds a Secret without an owner, or a managed resource that orphans.
 type keptHandler struct {
+	xrds     client.Reader
 	client   dynamic.Interface
+	events   event.Recorder
 	teardown *teardownHandler
 }
 
@@ -93,6 +97,30 @@ func (h *keptHandler) keep(ctx context.Context, objects dynamic.ResourceInterfac
 	if err != nil {
 		return err
 	}
-	_, err = objects.Patch(ctx, obj.GetName(), types.MergePatchType, body, metav1.PatchOptions{})
-	return err
+	if _, err = objects.Patch(ctx, obj.GetName(), types.MergePatchType, body, metav1.PatchOptions{}); err != nil {
+		return err
+	}
+	if controller := metav1.GetControllerOfNoCopy(obj); controller != nil && protection.IsManaged(obj) {
+		notice.Orphaned(ctx, h.events, h.client, h.xrOf(ctx, obj, controller), obj)
+	}
+	return nil
+}
+
+// xrOf returns the XR that controls the object. If that cannot be read any more, the result only identifies it.
+func (h *keptHandler) xrOf(ctx context.Context, obj *unstructured.Unstructured, controller *metav1.OwnerReference) xr.XR {
+	kind := schema.FromAPIVersionAndKind(controller.APIVersion, controller.Kind)
+	xrs, scope, _ := consent.ClientFor(ctx, h.xrds, h.client, kind.GroupKind(), obj.GetNamespace(), controller.Name)
+	if xrs != nil {
+		if stored, err := xrs.Get(ctx, controller.Name, metav1.GetOptions{}); err == nil && stored.GetUID() == controller.UID {
+			return xr.Of(stored)
+		}
+	}
+	gone := &unstructured.Unstructured{}
+	gone.SetGroupVersionKind(kind)
+	gone.SetName(controller.Name)
+	gone.SetUID(controller.UID)
+	if scope != v1.ScopeCluster && scope != v1.ScopeLegacyCluster {
+		gone.SetNamespace(obj.GetNamespace())
+	}
+	return xr.Of(gone)
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/shard"
 	"github.com/crosswatch-io/crosswatch/internal/listen"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
@@ -87,6 +88,7 @@ type Config struct {
 	Discovery *discovery.DiscoveryClient
 	Metadata  metadata.Interface
 	Dynamic   dynamic.Interface
+	Events    event.Recorder
 	Lister    schemachange.Lister
 	Engine    Engine
 	// XRs returns the store.Summaries of an XRD's XRs. A standby replica has none.
@@ -207,7 +209,8 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 	// The next three need no stored object. They answer from the request, unless it has the UID of the XR that they name.
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
 	s.Register(teardownPath, &admission.Webhook{Handler: decoding(teardown.handle)})
-	s.Register(keptPath, &admission.Webhook{Handler: decoding((&keptHandler{client: c.Dynamic, teardown: teardown}).handle)})
+	kept := &keptHandler{xrds: c.Client, client: c.Dynamic, events: c.Events, teardown: teardown}
+	s.Register(keptPath, &admission.Webhook{Handler: decoding(kept.handle)})
 	s.Register(finalizerPath, &admission.Webhook{Handler: admission.HandlerFunc(keepFinalizer)})
 	if c.Providers != nil {
 		s.Register(providerPath, &admission.Webhook{Handler: stored.require(providerHandler(c.Providers), protection.HowToConfirm)})

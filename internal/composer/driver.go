@@ -33,6 +33,7 @@ func (c *Composer) Reconcile(ctx context.Context, r *Request) (o report.Outcome)
 		err := c.sync(ctx, r)
 		o = c.report(ctx, r, err)
 	}
+	c.Reporter.Orphaned(ctx, r.Client, slices.Concat(r.marking.orphaned, r.Values.Results.Orphaned))
 	r.end(o)
 	return o
 }
@@ -40,7 +41,9 @@ func (c *Composer) Reconcile(ctx context.Context, r *Request) (o report.Outcome)
 // sync composes the XR, sets its marks whether or not that succeeds, and tracks its dependencies.
 func (c *Composer) sync(ctx context.Context, r *Request) error {
 	err := c.selectAndCompose(ctx, r)
-	return c.recordAndTrack(ctx, r, markAfter(ctx, r, err))
+	err = markAfter(ctx, r, err)
+	r.Values.Plan.Warnings = append(r.Values.Plan.Warnings, r.marking.warnings...)
+	return c.recordAndTrack(ctx, r, err)
 }
 
 // selectAndCompose selects the XR's revision, stores the selection, and composes the XR.

@@ -15,18 +15,21 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/observe"
 	"github.com/crosswatch-io/crosswatch/internal/composer/plan"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // marking is the result of a reconcile's calls of mark.
 type marking struct {
-	// last is the input of the last call, or nil, and data is the XR's protected data.
-	last *model.Marked
-	data xr.ProtectedData
+	// last is the input of the last call, or nil. data and warnings are among its results.
+	last     *model.Marked
+	data     xr.ProtectedData
+	warnings []pipeline.Result
 	// unsettled is true if a call has found one of the Labels to write, or could not read.
 	unsettled bool
 	wrote     []dependency.Write
+	orphaned  []*model.Observation
 }
 
 // mark sets the XR's model.Marks. They need no pipeline, so a paused, failing or deleting XR has them too.
@@ -39,15 +42,19 @@ func mark(ctx context.Context, r *Request, endsTeardown bool) error {
 	in := observe.Marked(ctx, r.Client, &v.Job, &r.Values)
 	in.EndsTeardown = endsTeardown
 	marks := plan.Marks(&v.Job, in)
-	v.Plan.Removals = slices.Concat(marks.Labels, marks.Guards)
+	v.Plan.Removals = slices.Concat(marks.Notices, marks.Labels, marks.Guards)
 	results, err := execute.Removals(ctx, r.Client, v)
 	if err == nil && !results.CacheStale {
 		v.Plan.Removals = marks.Releases
-		_, err = execute.Removals(ctx, r.Client, v)
+		var released model.Results
+		released, err = execute.Removals(ctx, r.Client, v)
+		results.Orphaned = append(results.Orphaned, released.Orphaned...)
 	}
 	m := &r.marking
 	m.last = in
 	m.data = marks.ProtectedData
+	m.warnings = marks.Warnings
+	m.orphaned = append(m.orphaned, results.Orphaned...)
 	m.unsettled = m.unsettled || in.Err != nil || len(marks.Labels) > 0
 	m.wrote = append(m.wrote, results.Wrote...)
 	if results.CacheStale && v.Job.XR.IsDeleting() {

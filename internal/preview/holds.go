@@ -50,7 +50,7 @@ func (w *Walk) isHeld(uid types.UID) bool {
 func (b *Sandbox) sharerFor(c Change) model.Sharer {
 	name := c.After.GetAnnotations()[v1.AnnotationCompositionResourceName]
 	class := b.rules.Classify(protection.Subject{Object: c.After, XR: b.Object, ResourceName: name, ForAddress: true})
-	return model.Sharer{External: protection.ExternalAfter(c.Before, c.After), Name: xr.IDOf(c.After).String(), Kept: class == protection.Protected}
+	return model.Sharer{Address: protection.AddressAfter(c.Before, c.After), Name: xr.IDOf(c.After).String(), Kept: class == protection.Protected}
 }
 
 // Settle completes the Facts of each Sandbox of a finished walk. The caller must repeat each decision,

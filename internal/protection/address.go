@@ -5,136 +5,126 @@ package protection
 
 import (
 	"cmp"
-	"slices"
+	"fmt"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-// An AddressPart is one of the string fields by which an MR finds its external resource.
-type AddressPart struct {
-	// Name is the term for the part in messages.
-	Name string
-	Path []string
+// A Relation says whether two addresses lead to one external resource. A greater one is more alike.
+type Relation uint8
 
-	// canonical, if set, maps equivalent values to the same string.
-	canonical func(mr *unstructured.Unstructured, value string) string
-	// isParent is true if the part names a resource that contains this one.
-	isParent bool
-}
-
-// ExternalName is the part of the address that a provider may assign.
-var ExternalName = &AddressPart{Name: "external name", Path: []string{"metadata", "annotations", v1.AnnotationExternalName}}
-
-var (
-	managedAddress = slices.Concat([]*AddressPart{
-		ExternalName,
-		{Name: "ProviderConfig", Path: specPath("providerConfigRef.name"), canonical: canonicalConfig},
-		{Name: "ProviderConfig kind", Path: specPath("providerConfigRef.kind")},
-		{Name: "region", Path: specPath("forProvider.region")},
-		{Name: "location", Path: specPath("forProvider.location"), canonical: canonicalLocation},
-		{Name: "project", Path: specPath("forProvider.project")},
-		{Name: "namespace", Path: specPath("forProvider.namespace"), canonical: canonicalTarget},
-	}, parentParts(commonParents...))
-	objectAddress = slices.Concat(managedAddress, []*AddressPart{
-		{Name: "manifest API group", Path: specPath("forProvider.manifest.apiVersion"), canonical: canonicalGroup},
-		{Name: "manifest kind", Path: specPath("forProvider.manifest.kind")},
-		{Name: "manifest namespace", Path: specPath("forProvider.manifest.metadata.namespace"), canonical: canonicalNamespace},
-		{Name: "manifest name", Path: specPath("forProvider.manifest.metadata.name"), canonical: canonicalName},
-	})
+// A refusal and an existing pair need Same, because a false alarm stops an honest team. Whatever only keeps data or
+// waits needs a Relation other than Different.
+const (
+	Different Relation = iota
+	Unknown
+	Same
 )
 
-func specPath(path string) []string { return strings.Split("spec."+path, ".") }
-
-func canonicalConfig(_ *unstructured.Unstructured, name string) string {
-	return cmp.Or(name, "default")
+// An Address is what an MR says about where its external resource is. It is immutable, and does not keep the object
+// in memory. A nil Address is Different from every other.
+type Address struct {
+	name Name
+	// config tells apart the ProviderConfigs of one name.
+	config configScope
+	// id is status.atProvider.id in lower case, or empty.
+	id     string
+	fields fields
 }
 
-func canonicalLocation(_ *unstructured.Unstructured, location string) string {
-	return strings.ToLower(strings.ReplaceAll(location, " ", ""))
+// A Name is equal for all addresses that are not Different.
+type Name struct {
+	NameScope
+
+	// External is the external name. For a provider-kubernetes Object, it has the kind and name of the manifest.
+	External string
 }
 
-// canonicalTarget follows provider-helm, which installs a namespaced Release in its own namespace by
-// default, and does not late-initialize the field.
-func canonicalTarget(mr *unstructured.Unstructured, namespace string) string {
-	if mr.GroupVersionKind().GroupKind() == (schema.GroupKind{Group: "helm.m.crossplane.io", Kind: "Release"}) {
-		return cmp.Or(namespace, mr.GetNamespace())
+// A NameScope is the part of a Name that an MR has before its provider assigns an external name.
+type NameScope struct {
+	// kind is that of the cluster-scoped MR. When an MR moves between scopes, its account stays.
+	kind   schema.GroupKind
+	config string
+}
+
+type configScope struct {
+	// group differs for the two scopes of MRs, which have different kinds of ProviderConfigs.
+	group string
+	// namespace is empty for a cluster-scoped ProviderConfig.
+	namespace string
+}
+
+// Compare is symmetric, but only Same without defaulted fields is transitive.
+func (a *Address) Compare(b *Address) Relation {
+	if a == nil || b == nil || a.name != b.name {
+		return Different
 	}
-	return namespace
-}
-
-func canonicalGroup(_ *unstructured.Unstructured, apiVersion string) string {
-	return cmp.Or(schema.FromAPIVersionAndKind(apiVersion, "").Group, "core")
-}
-
-func canonicalNamespace(mr *unstructured.Unstructured, namespace string) string {
-	if slices.Contains(clusterScopedKinds, manifest(mr).GroupVersionKind().GroupKind().String()) {
-		return ""
+	if a.id != "" && b.id != "" && a.id != b.id {
+		return Different
 	}
-	return namespace
+	relation := a.fields.compare(b.fields)
+	if a.config != b.config {
+		return min(relation, Unknown)
+	}
+	return relation
 }
 
-// canonicalName follows the provider, which names an unnamed manifest after its Object.
-func canonicalName(mr *unstructured.Unstructured, name string) string {
-	return cmp.Or(name, mr.GetName())
+// Name returns the zero value for a nil Address.
+func (a *Address) Name() Name {
+	if a == nil {
+		return Name{}
+	}
+	return a.name
 }
 
-// AddressOf returns the parts that the address of obj can have, or nil if obj is not an MR. The
-// result is shared, and must not be modified.
-func AddressOf(obj *unstructured.Unstructured) []*AddressPart {
-	switch {
-	case !IsManaged(obj):
+// ConfigNamespace is empty if the ProviderConfig is cluster-scoped.
+func (a *Address) ConfigNamespace() string { return a.config.namespace }
+
+// AddressOf returns nil unless the object is an MR that shows the name of its external resource.
+func AddressOf(obj *unstructured.Unstructured) *Address {
+	if !IsManaged(obj) {
 		return nil
-	case manifest(obj) != nil:
-		return objectAddress
 	}
-	if own, ok := addressesByKind[withoutScope(obj.GroupVersionKind().GroupKind())]; ok {
-		return own
+	return newAddress(obj, ExternalName.In(obj))
+}
+
+// AddressAfter returns the Address that an MR has after an update. stored is nil for a creation.
+// The stored ID says nothing about another external resource.
+func AddressAfter(stored, desired *unstructured.Unstructured) *Address {
+	after := AddressOf(desired)
+	if after == nil {
+		return nil
 	}
-	return managedAddress
-}
-
-// In returns the part's value in obj, or "" if it is absent or not a string.
-func (p *AddressPart) In(obj *unstructured.Unstructured) string {
-	value, _, _ := unstructured.NestedString(obj.Object, p.Path...)
-	return value
-}
-
-// ConfigField returns the part's field of spec.providerConfigRef, or "" for any other part.
-func (p *AddressPart) ConfigField() string {
-	if p.Path[1] != "providerConfigRef" {
-		return ""
+	after.id = ""
+	if stored != nil {
+		if before := AddressOf(stored); before.Compare(after) != Different {
+			return before
+		}
 	}
-	return p.Path[2]
+	return after
 }
 
-// Changes reports whether the stored MR has the part, and the value is not equivalent to it.
-func (p *AddressPart) Changes(stored *unstructured.Unstructured, value string) bool {
-	old := p.In(stored)
-	if p.canonical != nil {
-		old = p.canonical(stored, old)
-		value = p.canonical(stored, value)
+func newAddress(mr *unstructured.Unstructured, externalName string) *Address {
+	if wrapped := manifest(mr); wrapped != nil {
+		externalName = wrapped.GroupVersionKind().GroupKind().String() + "/" + canonicalName(mr, wrapped.GetName())
 	}
-	return old != "" && old != value
+	if externalName == "" {
+		return nil
+	}
+	a := &Address{name: Name{NameScopeOf(mr), externalName}, config: configScope{group: mr.GroupVersionKind().Group}, fields: fieldsOf(mr)}
+	if specString(mr, "providerConfigRef", "kind") == "ProviderConfig" {
+		a.config.namespace = mr.GetNamespace()
+	}
+	// Some providers have numeric IDs, and report 0 until they have observed the resource.
+	if id, _, _ := unstructured.NestedFieldNoCopy(mr.Object, "status", "atProvider", "id"); id != nil && fmt.Sprint(id) != "0" {
+		a.id = strings.ToLower(fmt.Sprint(id))
+	}
+	return a
 }
 
-// MayChangeAddress reports whether an update can give a stored MR another address without
-// abandoning data: the MR only observes, before and after, or has only ever failed to create its
-// external resource.
-func MayChangeAddress(stored, desired *unstructured.Unstructured) bool {
-	staysObserver := onlyObserves(stored) && onlyObserves(desired)
-	return staysObserver || wasNeverCreated(stored)
-}
-
-// MayLoseName reports whether an update can remove the external name of a stored MR.
-func MayLoseName(stored *unstructured.Unstructured) bool { return wasNeverCreated(stored) }
-
-// MayCorrect reports whether an update can change this part of a stored MR, even if the rest of its
-// address must stay. That is true of the ProviderConfig until a provider has acted on the MR. Upjet
-// reports nothing if the ProviderConfig does not exist, so there is no failure to wait for.
-func (p *AddressPart) MayCorrect(stored *unstructured.Unstructured) bool {
-	return p.ConfigField() != "" && isUntouched(stored)
+// NameScopeOf returns the NameScope of an MR, even if that has no Address yet.
+func NameScopeOf(mr *unstructured.Unstructured) NameScope {
+	return NameScope{kind: withoutScope(mr.GroupVersionKind().GroupKind()), config: cmp.Or(specString(mr, "providerConfigRef", "name"), "default")}
 }

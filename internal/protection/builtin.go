@@ -75,3 +75,13 @@ func withoutScope(kind schema.GroupKind) schema.GroupKind {
 	kind.Group = strings.Replace(kind.Group, ".m.", ".", 1)
 	return kind
 }
+
+// InOtherScope maps the kind of a namespaced MR to that of its cluster-scoped counterpart, and the reverse.
+func InOtherScope(kind schema.GroupKind) schema.GroupKind {
+	if unscoped := withoutScope(kind); unscoped != kind {
+		return unscoped
+	}
+	labels := strings.Split(kind.Group, ".")
+	kind.Group = strings.Join(slices.Insert(labels, max(0, len(labels)-2), "m"), ".")
+	return kind
+}

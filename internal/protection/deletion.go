@@ -220,7 +220,7 @@ func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured, policy m
 			return ""
 		}
 		return "is set to orphan, but may contain data that its replacement would not find"
-	case parent.hold.Resource(obj.GetUID()).SharedWith != "", xr.IsPausedByHold(obj) && IsManaged(obj):
+	case parent.hold.Resource(obj.GetUID()).SharedWith != "", IsManaged(obj) && (xr.IsPausedByHold(obj) || xr.KeptFor(obj) == obj.GetUID() && IsKept(obj)):
 		return "may contain data that another resource also manages"
 	case r.losesData(parent, obj):
 		return "may contain data"

@@ -4,9 +4,11 @@
 package protection
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -34,6 +36,14 @@ func (r *Rules) ProtectsKind(kind schema.GroupKind) bool {
 		}
 		return len(item.Kinds) == 0 || item.matchesKind(kind)
 	})
+}
+
+// MayProtectNamesake is false if Classify returns Protected for no MR that has the address of this one.
+func (r *Rules) MayProtectNamesake(mr *unstructured.Unstructured) bool {
+	if r != nil && len(r.protect) > 0 {
+		return r.ProtectsKind(mr.GroupVersionKind().GroupKind())
+	}
+	return isBuiltin(cmp.Or(manifest(mr), mr))
 }
 
 // NamesGroup reports whether the built-in list or a protect rule names kinds of an API group. A

@@ -5,7 +5,6 @@ package protection
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -127,6 +126,18 @@ func hasCreated(obj *unstructured.Unstructured) bool {
 	return obj.GetAnnotations()["crossplane.io/external-create-succeeded"] != ""
 }
 
+// hasFound reports whether the provider has taken on an external resource that it did not create. That is also true
+// for the moment between the provider's finalizer and its announcement of a creation.
+func hasFound(mr *unstructured.Unstructured) bool {
+	isCreating := mr.GetAnnotations()["crossplane.io/external-create-pending"] != "" && !IsReported(mr)
+	return len(mr.GetFinalizers()) > 0 && !hasCreated(mr) && !isCreating && !wasNeverCreated(mr)
+}
+
+// IsReported is true once the provider of an MR has reported on the external resource.
+func IsReported(mr *unstructured.Unstructured) bool {
+	return xr.Of(mr).HasCondition(commonv1.TypeReady)
+}
+
 // isUntouched reports whether an MR has no finalizer, no status and no annotation about a creation.
 func isUntouched(obj *unstructured.Unstructured) bool {
 	for key := range obj.GetAnnotations() {
@@ -142,35 +153,6 @@ func isUntouched(obj *unstructured.Unstructured) bool {
 // policies to orphan the MR, and has recorded the former ones as a JSON object.
 func IsObserver(obj *unstructured.Unstructured) bool {
 	return IsManaged(obj) && onlyObserves(obj) && !strings.HasPrefix(obj.GetAnnotations()[v1.AnnotationPausedByHold], "{")
-}
-
-// ExternalIdentity returns an opaque value that is equal for MRs that may manage the same external
-// resource. It returns "" if obj is not an MR or has no external name. For a provider-kubernetes
-// Object, the group, kind, namespace and name of the manifest replace the external name.
-//
-// Provider configs are compared by name alone: when an MR moves between scopes, the kind and
-// namespace of its config change, but the account does not.
-func ExternalIdentity(obj *unstructured.Unstructured) string {
-	name := obj.GetAnnotations()[v1.AnnotationExternalName]
-	if m := manifest(obj); m != nil {
-		kind := m.GroupVersionKind().GroupKind().String()
-		namespace := m.GetNamespace()
-		if slices.Contains(clusterScopedKinds, kind) {
-			namespace = ""
-		}
-		// The provider names an unnamed manifest after its Object.
-		name = kind + "/" + namespace + "/" + cmp.Or(m.GetName(), obj.GetName())
-	}
-	if name == "" || !IsManaged(obj) {
-		return ""
-	}
-	return fmt.Sprintf("%s %q", ExternalScope(obj), name)
-}
-
-// ExternalScope returns an opaque value that is equal for the MRs whose ExternalIdentity can differ only in the name.
-func ExternalScope(mr *unstructured.Unstructured) string {
-	config := cmp.Or(specString(mr, "providerConfigRef", "name"), "default")
-	return fmt.Sprintf("%s %q", withoutScope(mr.GroupVersionKind().GroupKind()), config)
 }
 
 // clusterScopedKinds are the protected Kubernetes kinds for which a manifest's namespace is ignored.

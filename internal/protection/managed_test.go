@@ -125,7 +125,7 @@ func TestOnlyTheProviderConfigOfAnUntouchedResourceMayBeCorrected(t *testing.T) 
 		"metadata: {annotations: {crossplane.io/external-create-failed: a}}":               false,
 	} {
 		stored := object(t, bucket+", spec: {forProvider: {}, managementPolicies: ['*']}, "+fields)
-		for _, part := range AddressOf(stored) {
+		for _, part := range PartsOf(stored) {
 			want := untouched && (part.Name == "ProviderConfig" || part.Name == "ProviderConfig kind")
 			if got := part.MayCorrect(stored); got != want {
 				t.Errorf("%s: got %t for the %s, want %t", fields, got, part.Name, want)
@@ -133,41 +133,6 @@ func TestOnlyTheProviderConfigOfAnUntouchedResourceMayBeCorrected(t *testing.T) 
 		}
 		if MayChangeAddress(stored, stored) || MayLoseName(stored) {
 			t.Errorf("%s: the rest of the address may change", fields)
-		}
-	}
-}
-
-func TestExternalIdentity(t *testing.T) {
-	t.Parallel()
-	mr := func(kind, name, config string) string {
-		return kind + ", metadata: {annotations: {crossplane.io/external-name: '" + name + "'}}, spec: {forProvider: {}, providerConfigRef: {" + config + "}}"
-	}
-	const namespace = "apiVersion: v1, kind: Namespace"
-	// Objects share an identity only within a group. The first group has none.
-	groups := [][]string{
-		{mr(bucket, "", ""), secret + ", metadata: {annotations: {crossplane.io/external-name: a}}"},
-		{
-			mr(bucket, "a", ""), mr(bucket, "a", "name: default"),
-			mr(namespacedBucket, "a", "kind: ClusterProviderConfig, name: default"), mr(namespacedBucket, "a", "kind: ProviderConfig, name: default"),
-		},
-		{mr(bucket, "b", "")},
-		{mr(bucket, "a", "name: other")},
-		{mr(bucket+"Policy", "a", "")},
-		{wrap(wrapper, volume+", metadata: {namespace: a, name: b}"), wrap(namespacedObject+", metadata: {name: b}", volume+", metadata: {namespace: a}")},
-		{wrap(wrapper, volume+", metadata: {namespace: c, name: b}")},
-		{wrap(wrapper, namespace+", metadata: {namespace: a, name: b}"), wrap(wrapper, namespace+", metadata: {name: b}")},
-	}
-	seen := map[string]bool{}
-	for i, group := range groups {
-		want := ExternalIdentity(object(t, group[0]))
-		if seen[want] || (want == "") != (i == 0) {
-			t.Errorf("%s: unexpected identity %q", group[0], want)
-		}
-		seen[want] = true
-		for _, fields := range group[1:] {
-			if got := ExternalIdentity(object(t, fields)); got != want {
-				t.Errorf("%s: got %q, want %q", fields, got, want)
-			}
 		}
 	}
 }

@@ -61,6 +61,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Usages:    usages,
 		Metadata:  op.clients.metadata,
 		Dynamic:   op.clients.dynamic,
+		Events:    mgr.GetEventRecorder("crosswatch"),
 		Lister:    op.clients.store.Streamer,
 		XRs:       op.cachedXRs,
 		Consent:   op.newChecker(),

@@ -21,9 +21,12 @@ const reservationLifetime = time.Minute
 
 // A Reservation stands for a managed resource that an XR is about to write, until the caches have it.
 type Reservation struct {
-	*protection.Manager
-	Ref dependency.Reference
-	XR  types.UID
+	protection.Manager
+
+	// Protected is the class of the resource.
+	Protected bool
+	Ref       dependency.Reference
+	XR        types.UID
 	// Epoch identifies the informer that the XR has read.
 	Epoch uint64
 	// Version is the resource version of the write, or "" before it.
@@ -37,11 +40,14 @@ func (r *Reservation) IsCachedIn(index IndexedObjects) bool {
 }
 
 type reservationKey struct {
-	kind schema.GroupKind
-	name string
+	kind   schema.GroupKind
+	name   protection.Name
+	config string
 }
 
-func (r *Reservation) key() reservationKey { return reservationKey{r.Ref.GVK.GroupKind(), r.Name} }
+func (r *Reservation) key() reservationKey {
+	return reservationKey{r.Ref.GVK.GroupKind(), r.Name(), r.ConfigNamespace()}
+}
 
 // Reservations order the XRs that want one external resource at the same time. All XRDs of a process share them.
 // A restart loses nothing, because the new caches have all writes. The zero value is ready for concurrent use.

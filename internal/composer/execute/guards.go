@@ -140,7 +140,7 @@ func (e *executor) recordGuards(t *task) {
 	// Providers default the external name to the object's name.
 	old := guard.ExternalNameOf(before)
 	now := cmp.Or(guard.ExternalNameOf(t.stored), t.stored.GetName())
-	if old != "" && old != now && protection.IsManaged(before) {
+	if old != "" && old != now && protection.ReadsExternalName(before) {
 		out.Abandoned = append(out.Abandoned, guard.Abandonment(e.values, res, old, now))
 	}
 	if e.values.Job.IsPreview() && t.keptName {

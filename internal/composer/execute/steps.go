@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // saveSecrets ends all writes if it fails, because those could overwrite the only copy of a password.
@@ -231,6 +232,10 @@ func (e *executor) patch(ctx context.Context, w model.Write, onlyObservedVersion
 	write.End(queryv1alpha1.WriteUpdate, err)
 	if err != nil {
 		return nil, apierror.Stable(client.IgnoreNotFound(err))
+	}
+	isRequested := len(xr.PruneEntries(o.Object)) > 0
+	if protection.Orphans(stored) && !protection.Orphans(o.Object) && body["spec"] != nil && !isRequested {
+		e.results.Orphaned = append(e.results.Orphaned, o)
 	}
 	return stored, nil
 }

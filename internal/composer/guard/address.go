@@ -41,7 +41,7 @@ func (u Update) CheckAddress(defaults model.ConfigDefaults) (v AddressVerdict) {
 			v.Refused = append(v.Refused, c)
 		}
 	}
-	for _, part := range protection.AddressOf(u.Live) {
+	for _, part := range protection.PartsOf(u.Live) {
 		value, found, _ := unstructured.NestedFieldNoCopy(u.Desired.Object, part.Path...)
 		isEmpty := value == nil || value == ""
 		if found && isEmpty && part.In(u.Live) != "" {
@@ -71,7 +71,7 @@ func (v AddressVerdict) IsZero() bool { return len(v.Refused)+len(v.Ignored) == 
 
 // AddressChanges returns all changes, including allowed ones, except an omitted external name.
 func (u Update) AddressChanges(defaults model.ConfigDefaults) (changes []Change) {
-	for _, part := range protection.AddressOf(u.Live) {
+	for _, part := range protection.PartsOf(u.Live) {
 		value := part.In(u.Desired)
 		if value == "" {
 			if part == protection.ExternalName || !u.removes(part) {
@@ -88,14 +88,14 @@ func (u Update) AddressChanges(defaults model.ConfigDefaults) (changes []Change)
 
 // NeedsDefaults reports whether the verdict depends on the ConfigDefaults of the object's kind.
 func (u Update) NeedsDefaults() bool {
-	return slices.ContainsFunc(protection.AddressOf(u.Live), func(part *protection.AddressPart) bool {
+	return slices.ContainsFunc(protection.PartsOf(u.Live), func(part *protection.AddressPart) bool {
 		return part.ConfigField() != "" && u.removes(part)
 	})
 }
 
 // DropsName reports whether the update would remove the name of an MR's external resource.
 func (u Update) DropsName() bool {
-	return protection.IsManaged(u.Live) && u.removes(protection.ExternalName) && !protection.MayLoseName(u.Live)
+	return protection.ReadsExternalName(u.Live) && u.removes(protection.ExternalName) && !protection.MayLoseName(u.Live)
 }
 
 // removes reports whether the update omits a stored part that a pipeline applied. That includes the

@@ -22,6 +22,15 @@ func AddressClassOf(job *model.Job, rules *protection.Rules, n *model.Node) prot
 	return classOf(protection.Subject{Object: n.Object, XR: job.XR.Unstructured, ForAddress: true}, rules, n)
 }
 
+// ProtectsEither reports whether one of two managed resources under different root XRs is protected. It reads neither
+// XR, so that both come to the same result.
+func ProtectsEither(rules *protection.Rules, a, b *model.Observation) bool {
+	isProtected := func(o *model.Observation) bool {
+		return classOf(protection.Subject{Object: o.Object}, rules, &model.Node{Observation: o}) == protection.Protected
+	}
+	return isProtected(a) || isProtected(b)
+}
+
 // classOf also tries the object's former resource names, so that a rename evades no rule.
 func classOf(subject protection.Subject, rules *protection.Rules, n *model.Node) protection.Class {
 	switch {

@@ -126,16 +126,16 @@ func ProtectedStarts(in model.DeletionFacts) []time.Time {
 func (a *assessment) includeSharers(verdicts []model.Verdict) {
 	held := model.Sharers{}
 	included := sets.New[int]()
-	isSharer := func(o model.ObjectFacts) bool { return held.Has(o.External) }
+	isSharer := func(o model.ObjectFacts) bool { return held.Has(o.Address) }
 	// An included candidate can share another external resource, so repeat until none is added.
 	for {
 		before := included.Len()
 		for i, c := range a.Candidates {
-			if verdicts[i].NeedsConsent || slices.ContainsFunc(c.Objects, isSharer) {
+			if !included.Has(i) && (verdicts[i].NeedsConsent || slices.ContainsFunc(c.Objects, isSharer)) {
 				verdicts[i].NeedsConsent = true
 				included.Insert(i)
 				for _, o := range c.Objects {
-					held.Add(model.Sharer{External: keptExternal(o), Name: o.String()})
+					held.Add(model.Sharer{Address: keptAddress(o), Name: o.String()})
 				}
 			}
 		}
@@ -149,10 +149,10 @@ func (a *assessment) findOrphaned() {
 	a.orphaned = model.Sharers{}
 	for _, c := range a.Candidates {
 		for _, o := range c.Objects {
-			externalStays := o.Effect == xr.EffectOrphans || a.Remaining.Has(o.External)
+			externalStays := o.Effect == xr.EffectOrphans || a.Remaining.Has(o.Address)
 			keepsData := a.isProtected(o) && externalStays
 			if a.isMarkedToOrphan(o) || keepsData {
-				a.orphaned.Add(model.Sharer{External: o.External, Name: o.String(), Kept: true})
+				a.orphaned.Add(model.Sharer{Address: o.Address, Name: o.String(), Kept: true})
 			}
 		}
 	}
@@ -204,11 +204,11 @@ func (a *assessment) describe(o model.ObjectFacts) xr.HeldResource {
 		r.Effect = xr.EffectOrphans
 	}
 	// Sharing is only a suspicion. It saves data, but must not keep removed access in force.
-	sharer := a.Remaining.Find(o.External)
+	sharer := a.Remaining.Find(o.Address)
 	r.SharedWith = sharer.Name
-	keptByOther := sharer.Kept || a.orphaned.Has(o.External)
+	keptByOther := sharer.Kept || a.orphaned.Has(o.Address)
 	if r.Effect == xr.EffectDestroys && keptByOther {
-		r.SharedWith = cmp.Or(sharer.Name, a.orphaned.Find(o.External).Name)
+		r.SharedWith = cmp.Or(sharer.Name, a.orphaned.Find(o.Address).Name)
 		r.Effect = xr.EffectOrphans
 	}
 	r.Reason = a.reasonFor(o, r)
@@ -236,12 +236,12 @@ func (a *assessment) reasonFor(o model.ObjectFacts, r xr.HeldResource) xr.HoldRe
 	return ""
 }
 
-// isShared stays true if the sharer disappears, but not if its ID or region turns out to differ.
+// isShared stays true if the sharer disappears, but not if its address turns out to differ.
 func (a *assessment) isShared(o model.ObjectFacts, r xr.HeldResource) bool {
 	if r.SharedWith != "" {
 		return o.Effect == xr.EffectDestroys || a.wasHeldAs(o, xr.HoldShared)
 	}
-	sharerIsGone := a.wasHeldAs(o, xr.HoldShared) && len(a.Remaining[o.External.Identity]) == 0
+	sharerIsGone := a.wasHeldAs(o, xr.HoldShared) && len(a.Remaining[o.Address.Name()]) == 0
 	return sharerIsGone && o.Class != protection.Exempt && r.Effect == xr.EffectDestroys
 }
 

@@ -14,12 +14,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// keptExternal returns the external resource that no other object may destroy while this one is held.
-func keptExternal(o model.ObjectFacts) protection.External {
+// keptAddress returns the address of the external resource that no other object may destroy while this one is held.
+func keptAddress(o model.ObjectFacts) *protection.Address {
 	if o.PausedUnprotected {
-		return protection.External{}
+		return nil
 	}
-	return o.External
+	return o.Address
 }
 
 // MaxListed limits the resources of an xr.Hold, so that the status of an XR stays writable.
@@ -134,7 +134,7 @@ func spreadHolds(candidates []model.Candidate, verdicts []model.Verdict) {
 		holds []model.Hold
 	}
 	for changed := true; changed; {
-		kept := map[link][]keeper{}
+		kept := map[linkKey][]keeper{}
 		for i, c := range candidates {
 			for _, l := range keeps(c, verdicts[i]) {
 				kept[l.key()] = append(kept[l.key()], keeper{l, verdicts[i].Holds})
@@ -147,7 +147,7 @@ func spreadHolds(candidates []model.Candidate, verdicts []model.Verdict) {
 					continue
 				}
 				keepers := kept[l.key()]
-				j := slices.IndexFunc(keepers, func(k keeper) bool { return l == k.link || l.external.MayBe(k.link.external) })
+				j := slices.IndexFunc(keepers, func(k keeper) bool { return l.matches(k.link) })
 				if j >= 0 {
 					verdicts[i].Holds = keepers[j].holds
 					changed = true
@@ -159,14 +159,20 @@ func spreadHolds(candidates []model.Candidate, verdicts []model.Verdict) {
 
 // A link connects a held candidate to others. One field is set.
 type link struct {
-	external    protection.External
+	address     *protection.Address
 	using, used string
 }
 
-// key is equal for links that may match.
-func (l link) key() link {
-	l.external = protection.External{Identity: l.external.Identity}
-	return l
+// A linkKey is equal for links that may match.
+type linkKey struct {
+	name        protection.Name
+	using, used string
+}
+
+func (l link) key() linkKey { return linkKey{l.address.Name(), l.using, l.used} }
+
+func (l link) matches(other link) bool {
+	return l == other || l.address.Compare(other.address) != protection.Different
 }
 
 // keeps returns what must stay while the candidate is held: the sharers of its external resources,
@@ -177,7 +183,7 @@ func keeps(c model.Candidate, v model.Verdict) []link {
 	}
 	links := make([]link, 0, 3*len(c.Objects))
 	for _, o := range c.Objects {
-		links = append(links, link{external: keptExternal(o)}, link{using: o.String()}, link{used: o.Used})
+		links = append(links, link{address: keptAddress(o)}, link{using: o.String()}, link{used: o.Used})
 	}
 	return links
 }
@@ -186,7 +192,7 @@ func keeps(c model.Candidate, v model.Verdict) []link {
 func waitsFor(c model.Candidate) []link {
 	links := make([]link, 0, 3*len(c.Objects))
 	for _, o := range c.Objects {
-		links = append(links, link{external: o.External}, link{using: o.Using}, link{used: o.String()})
+		links = append(links, link{address: o.Address}, link{using: o.Using}, link{used: o.String()})
 	}
 	return links
 }

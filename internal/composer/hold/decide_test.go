@@ -11,8 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -69,7 +71,7 @@ func nested(below ...model.Candidate) model.Candidate {
 func waiting(c *model.Candidate)    { c.InGracePeriod = true }
 func incomplete(c *model.Candidate) { c.Incomplete = "cause" }
 func unknown(c *model.Candidate)    { c.Unknown = "cause" }
-func external(c *model.Candidate)   { c.Objects[0].External.Identity = "x" }
+func external(c *model.Candidate)   { c.Objects[0].Address = addressWithID("") }
 func orphaning(c *model.Candidate)  { c.Objects[0].Effect = xr.EffectOrphans }
 func marked(c *model.Candidate)     { c.Objects[0].Prune = []string{xr.OrphanEntry("old")} }
 func paused(c *model.Candidate)     { c.Objects[0].PausedUnprotected = true }
@@ -80,18 +82,27 @@ func omitting(candidates ...model.Candidate) model.DeletionFacts {
 }
 
 func withSharer(in model.DeletionFacts) model.DeletionFacts {
-	in.Remaining = model.Sharers{"x": {{Identity: "x", ID: "a", Name: "Thing/sharer"}}}
+	in.Remaining = model.Sharers{}
+	in.Remaining.Add(model.Sharer{Address: addressWithID("a"), Name: "Thing/sharer"})
 	return in
 }
 
 func withProtectedSharer(in model.DeletionFacts) model.DeletionFacts {
 	in = withSharer(in)
-	in.Remaining["x"][0].Kept = true
+	in.Remaining[addressWithID("").Name()][0].Kept = true
 	return in
 }
 
+func addressWithID(id string) *protection.Address {
+	mr := &unstructured.Unstructured{Object: map[string]any{
+		"spec": map[string]any{"forProvider": map[string]any{}}, "status": map[string]any{"atProvider": map[string]any{"id": id}},
+	}}
+	mr.SetAnnotations(map[string]string{v1.AnnotationExternalName: "x"})
+	return protection.AddressOf(mr)
+}
+
 func withID(id string) option {
-	return func(c *model.Candidate) { c.Objects[0].External = protection.External{Identity: "x", ID: id} }
+	return func(c *model.Candidate) { c.Objects[0].Address = addressWithID(id) }
 }
 
 func changesKind(c *model.Candidate) { c.Objects[0].ChangesKind = true }

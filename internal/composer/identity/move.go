@@ -315,8 +315,8 @@ func SuggestMoves(d *model.Draft, m *Match) xr.Moves {
 }
 
 func resembles(o *model.Observation, res *model.Resource) bool {
-	if external := protection.ExternalIdentity(res.Object); external != "" {
-		return external == protection.ExternalIdentity(o.Object)
+	if address := protection.AddressOf(res.Object); address != nil {
+		return address.Compare(protection.AddressOf(o.Object)) != protection.Different
 	}
 	_, suffix, found := strings.CutLast(o.Name, "-")
 	return found && strings.HasSuffix(res.Name, "-"+suffix)

@@ -41,8 +41,8 @@ type ObjectFacts struct {
 	Class protection.Class
 	// ChangesKind is true if the object's resource name desires another kind, or did during its hold.
 	ChangesKind bool
-	// External is zero unless the object is a managed resource.
-	External protection.External
+	// Address is nil unless the object is a managed resource.
+	Address *protection.Address
 	// Prune has the entries of the object's prune annotation.
 	Prune []string
 	// PausedUnprotected is true for an unprotected sharer that a hold has paused. It does not keep its successor from being
@@ -54,7 +54,7 @@ type ObjectFacts struct {
 
 // MayBecomeShared reports whether a managed resource with the same external resource would hold the object.
 func (o ObjectFacts) MayBecomeShared() bool {
-	return o.External.Identity != "" && o.Effect == xr.EffectDestroys && o.Class != protection.Exempt
+	return o.Address != nil && o.Effect == xr.EffectDestroys && o.Class != protection.Exempt
 }
 
 // A Candidate is an undesired resource. Its strings are causes of holds, or empty.

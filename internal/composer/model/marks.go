@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -20,8 +21,11 @@ type Marked struct {
 	Complete  bool
 	// Secrets has those that the XR's resources name, and the kept ones that it composes or keeps.
 	Secrets []UsedSecret
-	// Rivals has, by the UID of a protected resource, one outside the root XR that manages the same external resource.
-	Rivals map[types.UID]*Observation
+	// Rivals has the UIDs of the resources whose external resource must outlast the XR, each with the Relation to the
+	// managed resource outside the root XR that causes that.
+	Rivals map[types.UID]protection.Relation
+	// Exposed has managed resources of other XRs, for which one of this XR is such a cause, and that lack their label.
+	Exposed []*Observation
 	// Err is set if Secrets or Rivals may be incomplete.
 	Err error
 	// Related lists the objects that were read.
@@ -43,9 +47,11 @@ type UsedSecret struct {
 // Marks are what admission and the garbage collector must find when no reconcile precedes a deletion.
 type Marks struct {
 	ProtectedData xr.ProtectedData
-	// Labels mark the Secrets and the shared managed resources, and Guards the resources of a Pipeline teardown.
-	// Releases delete the resources that a hold has paused, once all of those have succeeded.
-	Labels, Guards, Releases []Step
+	// Labels mark the Secrets and the shared managed resources, Notices the Exposed ones, and Guards the resources of
+	// a Pipeline teardown. Releases delete the resources that a hold has paused, once all of those have succeeded.
+	Labels, Notices, Guards, Releases []Step
+	// Warnings are about the resources that may have found another XR's external resource.
+	Warnings []pipeline.Result
 }
 
 // A Takeover is a kept Secret that an XR starts to use.

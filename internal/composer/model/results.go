@@ -28,6 +28,8 @@ type Results struct {
 	// Wrote lists the modified objects. It includes the XR if its references changed.
 	Wrote   []dependency.Write
 	Deleted []*Observation
+	// Orphaned lists the managed resources that the operator has set to orphan, without a user's request.
+	Orphaned []*Observation
 	// Adopted lists the objects that the XR took over only because they have a desired name.
 	Adopted []dependency.Reference
 	// Copied lists the writes that have saved a kept Secret.
@@ -137,7 +139,7 @@ func (v *Values) PublicNames() []string {
 	for _, o := range v.Observed.Composed {
 		names = append(names, o.Name, o.Ref.String())
 		addSecret(o.Object)
-		for _, part := range protection.AddressOf(o.Object) {
+		for _, part := range protection.PartsOf(o.Object) {
 			names = append(names, part.In(o.Object))
 		}
 	}

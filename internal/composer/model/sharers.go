@@ -4,15 +4,12 @@
 package model
 
 import (
-	"slices"
-
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // A Sharer is a managed resource that may have the same external resource as an undesired one.
 type Sharer struct {
-	protection.External
-
+	Address *protection.Address
 	// Name is "Kind/name".
 	Name string
 	// Kept is true if no prune may destroy the external resource, because the sharer is protected or
@@ -20,26 +17,26 @@ type Sharer struct {
 	Kept bool
 }
 
-// Sharers indexes managed resources by External.Identity.
-type Sharers map[string][]Sharer
+// Sharers indexes managed resources by the name of their address.
+type Sharers map[protection.Name][]Sharer
 
-// Add ignores a sharer without an identity.
+// Add ignores a sharer without an address.
 func (all Sharers) Add(sharers ...Sharer) {
 	for _, t := range sharers {
-		if t.Identity != "" && !slices.Contains(all[t.Identity], t) {
-			all[t.Identity] = append(all[t.Identity], t)
+		if t.Address != nil {
+			all[t.Address.Name()] = append(all[t.Address.Name()], t)
 		}
 	}
 }
 
 // Find returns the zero value if there is no sharer. Otherwise it prefers one that is kept, and then
 // the first name, so that the status is stable.
-func (all Sharers) Find(external protection.External) (found Sharer) {
-	for _, t := range all[external.Identity] {
+func (all Sharers) Find(address *protection.Address) (found Sharer) {
+	for _, t := range all[address.Name()] {
 		isOnlyKept := t.Kept && !found.Kept
 		sortsFirst := t.Kept == found.Kept && t.Name < found.Name
 		isPreferred := found.Name == "" || isOnlyKept || sortsFirst
-		if isPreferred && t.MayBe(external) {
+		if isPreferred && t.Address.Compare(address) != protection.Different {
 			found = t
 		}
 	}
@@ -47,4 +44,4 @@ func (all Sharers) Find(external protection.External) (found Sharer) {
 }
 
 // Has reports whether any of the managed resources may have the external resource.
-func (all Sharers) Has(external protection.External) bool { return all.Find(external).Name != "" }
+func (all Sharers) Has(address *protection.Address) bool { return all.Find(address).Name != "" }

@@ -4,8 +4,10 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"iter"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -21,16 +23,15 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// A rival is a managed resource outside the root XR that manages the external resource of one inside. It may
-// be another tenant's, so no message names it. The zero value stands for none.
+// A rival is a managed resource outside the root XR that manages, or may manage, the external resource of one
+// inside. It may be another tenant's, so no message names it.
 type rival struct {
-	*protection.Manager
-	// object is nil for a reservation.
-	object *unstructured.Unstructured
+	*model.Observation
+	protection.Manager
 }
 
-// checkRivals stops an XR that would start to manage a protected external resource that has a rival. It stops
-// all of the XR, because its logins and policies would apply to that resource too.
+// checkRivals stops an XR that would start to manage an external resource that has a rival, if either is protected.
+// It stops all of the XR, because its logins and policies would apply to that resource too.
 func (o *observer) checkRivals(ctx context.Context) error {
 	if o.job.IsPreview() {
 		return nil // The index lacks the changes that the preview predicts for other XRs.
@@ -39,26 +40,38 @@ func (o *observer) checkRivals(ctx context.Context) error {
 	if len(starts) == 0 {
 		return nil
 	}
-	search := rivalSearch{reader: &o.reader, job: o.job}
+	search := rivalSearch{reader: &o.reader, job: o.job, rules: o.Rules}
 	for i, earlier := range o.client.Reserve(starts) {
 		res := resources[i]
-		found, err := search.find(ctx, o.client.Informer(res.Ref), starts[i].Manager, "", earlier)
+		own := o.contenderFor(res, starts[i])
+		found, err := search.findOwner(ctx, own, earlier)
 		switch {
 		case err != nil:
 			return err
-		case found.Manager == nil, search.isManagedInside(ctx, o.client.Informer(res.Ref), starts[i].Manager):
+		case found.Address == nil, search.isManagedInside(ctx, own):
 			continue
 		case found.Presumed:
 			return fmt.Errorf("resource %q: %s has the name of a new %s outside this XR: waiting until its provider shows whether that is "+
 				"the external name. To go on now, use another name", res.Name, res.Ref, res.Ref.GVK.Kind)
 		}
 		return guard.Refuse([]error{fmt.Errorf("%s the external resource %q: use another external name, only observe it, or orphan and delete the other %s",
-			xr.RivalPrefix(res.Name, res.Ref.GVK.Kind), starts[i].ExternalName, res.Ref.GVK.Kind)})
+			xr.RivalPrefix(res.Name, res.Ref.GVK.Kind), starts[i].Name().External, res.Ref.GVK.Kind)})
 	}
 	return nil
 }
 
-// startingManagers returns the protected resources whose apply would make them manage an external resource.
+func (o *observer) contenderFor(res *model.Resource, start cluster.Reservation) contender {
+	return contender{
+		Observation: desiredObservation(res), Manager: start.Manager, isProtected: start.Protected,
+		index: o.client.Informer(res.Ref).(cluster.IndexedObjects),
+	}
+}
+
+func desiredObservation(res *model.Resource) *model.Observation {
+	return &model.Observation{Name: res.Name, Ref: res.Ref, Object: res.Object}
+}
+
+// startingManagers returns the resources whose apply would make them owners of an external resource that may be protected.
 func (o *observer) startingManagers() (starts []cluster.Reservation, resources []*model.Resource) {
 	observed := o.ByIdentity()
 	for _, res := range o.desired {
@@ -67,53 +80,31 @@ func (o *observer) startingManagers() (starts []cluster.Reservation, resources [
 			stored = own.Object
 		}
 		index, isIndexed := o.client.Informer(res.Ref).(cluster.IndexedObjects)
-		if res.Err != nil || !isIndexed || !protection.IsManaged(res.Object) || !protection.MayStartManaging(stored) {
+		if res.Err != nil || !isIndexed || !protection.IsManaged(res.Object) || !o.Rules.MayProtectNamesake(res.Object) {
 			continue
 		}
-		node := &model.Node{Observation: &model.Observation{Name: res.Name, Ref: res.Ref, Object: res.Object}}
-		manager := protection.ManagerAfter(stored, res.Object)
-		if len(manager.Keys()) > 0 && !manager.Shares(protection.ManagerOf(stored)) && guard.ClassOf(o.job, o.Rules, node) == protection.Protected {
-			starts = append(starts, cluster.Reservation{Manager: manager, Ref: res.Ref, XR: o.XR.GetUID(), Epoch: index.Epoch()})
-			resources = append(resources, res)
+		isProtected := guard.ClassOf(o.job, o.Rules, &model.Node{Observation: desiredObservation(res)}) == protection.Protected
+		if isProtected && !protection.MayStartManaging(stored) {
+			continue
 		}
+		manager := protection.ManagerAfter(stored, res.Object)
+		if manager.Joins || len(manager.Keys(protection.Owners)) == 0 || manager.Compare(protection.ManagerOf(stored).Address) == protection.Same {
+			continue
+		}
+		starts = append(starts, cluster.Reservation{Manager: manager, Protected: isProtected, Ref: res.Ref, XR: o.XR.GetUID(), Epoch: index.Epoch()})
+		resources = append(resources, res)
 	}
 	return starts, resources
 }
 
-// readRivalries sets Rivals.
-func (s *markReader) readRivalries(ctx context.Context) error {
-	search := &rivalSearch{reader: &s.reader, job: s.job}
-	s.out.Rivals = map[types.UID]*model.Observation{}
-	for _, o := range s.own {
-		if !protection.IsManaged(o.Object) {
-			continue
-		}
-		found, err := s.rivalOf(ctx, search, o)
-		if err != nil {
-			return fmt.Errorf("cannot check whether another XR manages the external resource of %s: %w", o.Ref, err)
-		}
-		if found.Manager != nil && !found.Presumed {
-			s.out.Rivals[o.Object.GetUID()] = &model.Observation{Ref: model.ReferenceTo(found.object), Resource: o.Resource, Object: found.object}
-		}
-	}
-	return nil
-}
+// A contender is one of the XR's managed resources, as stored or as desired.
+type contender struct {
+	*model.Observation
+	protection.Manager
 
-func (s *markReader) rivalOf(ctx context.Context, search *rivalSearch, o *model.Observation) (rival, error) {
-	objects, err := s.client.Host.Depend(ctx, o.Ref)
-	if err != nil {
-		return rival{}, err
-	}
-	if guard.ClassOf(s.job, s.out.Rules, &model.Node{Observation: o}) != protection.Protected {
-		return rival{}, nil
-	}
-	whole := o.Object
-	if s.client.Budget.Err() != nil { // An outline lacks the address.
-		if whole, err = s.client.Budget.Peek(func() (*unstructured.Unstructured, error) { return objects.Get(ctx, o.Ref.Namespace, o.Ref.Name) }); err != nil {
-			return rival{}, err
-		}
-	}
-	return search.find(ctx, objects, protection.ManagerOf(whole), o.Object.GetUID(), nil)
+	isProtected bool
+	// index is the cache in which to look for its rivals.
+	index cluster.IndexedObjects
 }
 
 // A rivalSearch reads the tree of the root XR only once it has found a managed resource that may be a rival.
@@ -121,40 +112,59 @@ type rivalSearch struct {
 	*reader
 
 	job    *model.Job
+	rules  *protection.Rules
 	inside sets.Set[types.UID]
 }
 
-// find returns a rival of the object with the UID. The XR depends on the rival, so that it notices its end.
-func (s *rivalSearch) find(ctx context.Context, objects cluster.Objects, own *protection.Manager, uid types.UID, reserved []cluster.Reservation) (rival, error) {
-	index, isIndexed := objects.(cluster.IndexedObjects)
-	if !isIndexed {
-		return rival{}, nil
-	}
+// findOwner returns the rival that refuses a desired resource, if there is one.
+func (s *rivalSearch) findOwner(ctx context.Context, own contender, reserved []cluster.Reservation) (protection.Manager, error) {
 	for _, r := range reserved {
-		if !own.Shares(r.Manager) || r.IsCachedIn(index) {
+		if !own.isProtected && !r.Protected || own.Compare(r.Address) != protection.Same || r.IsCachedIn(own.index) {
 			continue
 		}
-		if isRival, err := s.dependIfOutside(ctx, r.Ref, r.XR); isRival || err != nil {
-			return rival{Manager: r.Manager}, err
+		if isRival, err := s.isOutside(ctx, r.XR); isRival || err != nil {
+			return r.Manager, cmp.Or(err, s.watch(ctx, r.Ref))
 		}
 	}
-	for other := range index.WithKeys(ctx, own.Keys(), uid) {
-		manager := protection.ManagerOf(other)
-		if !own.Shares(manager) {
-			continue
+	var presumed protection.Manager
+	for other, err := range s.rivals(ctx, own, protection.Same, protection.Owners) {
+		if err == nil {
+			err = s.watch(ctx, other.Ref)
 		}
-		if isRival, err := s.dependIfOutside(ctx, model.ReferenceTo(other), other.GetUID(), controllerOf(other)); isRival || err != nil {
-			return rival{manager, other}, err
+		if err != nil || !other.Presumed {
+			return other.Manager, err
+		}
+		presumed = other.Manager
+	}
+	return presumed, nil
+}
+
+// rivals yields those in the circles that are at least as alike as the Relation, if they or the contender are protected.
+// It ends with the first error.
+func (s *rivalSearch) rivals(ctx context.Context, own contender, atLeast protection.Relation, circles ...protection.Circle) iter.Seq2[rival, error] {
+	return func(yield func(rival, error) bool) {
+		for object := range own.index.WithKeys(ctx, own.Keys(circles...), own.Object.GetUID()) {
+			other := rival{observationOf(model.ReferenceTo(object), own.index, object), protection.ManagerOf(object)}
+			if own.Compare(other.Address) < atLeast || !own.isProtected && !guard.ProtectsEither(s.rules, own.Observation, other.Observation) {
+				continue
+			}
+			isRival, err := s.isOutside(ctx, object.GetUID(), controllerOf(object))
+			if err != nil {
+				yield(rival{}, err)
+				return
+			}
+			if isRival && !yield(other, nil) {
+				return
+			}
 		}
 	}
-	return rival{}, nil
 }
 
 // isManagedInside reports whether the root XR already manages the external resource, so that a rename or a move
 // changes nothing for the rival. It must follow the discovery of a rival.
-func (s *rivalSearch) isManagedInside(ctx context.Context, objects cluster.Objects, own *protection.Manager) bool {
-	for other := range objects.(cluster.IndexedObjects).WithKeys(ctx, own.Keys(), "") {
-		if s.inside.HasAny(other.GetUID(), controllerOf(other)) && own.Shares(protection.ManagerOf(other)) {
+func (s *rivalSearch) isManagedInside(ctx context.Context, own contender) bool {
+	for other := range own.index.WithKeys(ctx, own.Keys(protection.Owners), "") {
+		if s.inside.HasAny(other.GetUID(), controllerOf(other)) && own.Compare(protection.ManagerOf(other).Address) == protection.Same {
 			return true
 		}
 	}
@@ -168,8 +178,8 @@ func controllerOf(obj *unstructured.Unstructured) types.UID {
 	return ""
 }
 
-// dependIfOutside reports whether none of the UIDs is under the root XR. Labels would not prove that.
-func (s *rivalSearch) dependIfOutside(ctx context.Context, ref dependency.Reference, uids ...types.UID) (bool, error) {
+// isOutside reports whether none of the UIDs is under the root XR. Labels would not prove that.
+func (s *rivalSearch) isOutside(ctx context.Context, uids ...types.UID) (bool, error) {
 	if s.inside == nil {
 		tree := &surveyor{client: s.client, skims: s.skims, job: s.job}
 		inside, err := tree.underRoot(ctx)
@@ -179,10 +189,12 @@ func (s *rivalSearch) dependIfOutside(ctx context.Context, ref dependency.Refere
 		}
 		s.inside = inside
 	}
-	if s.inside.HasAny(uids...) {
-		return false, nil
-	}
+	return !s.inside.HasAny(uids...), nil
+}
+
+// watch makes the XR depend on a rival, so that it notices its end.
+func (s *rivalSearch) watch(ctx context.Context, ref dependency.Reference) error {
 	s.related = append(s.related, ref)
 	_, err := s.client.Host.Depend(ctx, ref)
-	return true, err
+	return err
 }

@@ -101,7 +101,7 @@ func (s *markReader) addFormerSecrets(ctx context.Context, users secretUsers) {
 func (s *markReader) addSecret(ctx context.Context, name types.NamespacedName, users, declarers []*model.Observation) error {
 	var keeper types.UID
 	for _, o := range users {
-		if guard.KeepsSecrets(s.job, s.out.Rules, &model.Node{Observation: o}) {
+		if s.out.Rivals[o.Object.GetUID()] == protection.Unknown || guard.KeepsSecrets(s.job, s.out.Rules, &model.Node{Observation: o}) {
 			keeper = xr.KeptAlsoFor(keeper, o.Object.GetUID())
 		}
 	}

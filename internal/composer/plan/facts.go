@@ -111,7 +111,7 @@ func markReplaced(facts *model.ObjectFacts, o *model.Observation) {
 func (p *planner) objectFor(n *model.Node) model.ObjectFacts {
 	o := model.ObjectFacts{
 		ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Effect: model.EffectOf(n.Object),
-		Class: guard.ClassOf(&p.Job, p.Observed.Rules, n), External: protection.ExternalOf(n.Object), Prune: xr.PruneEntries(n.Object),
+		Class: guard.ClassOf(&p.Job, p.Observed.Rules, n), Address: protection.AddressOf(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
 	if p.secrets.keeps(n.Observation) {
 		o.Effect = xr.EffectOrphans
@@ -160,7 +160,7 @@ func (p *planner) addRemaining(in *model.DeletionFacts) {
 	p.addOmissions(in, p.surroundings.Remaining.Nodes)
 	for _, n := range p.surroundings.Remaining.Nodes {
 		if !p.isPausedElsewhere(n) {
-			in.Remaining.Add(p.sharerFor(n, protection.ExternalOf(n.Object)))
+			in.Remaining.Add(p.sharerFor(n, protection.AddressOf(n.Object)))
 		}
 		// The Ready condition of an XR or claim has an observed generation once it has completed a reconcile.
 		if !n.IsTerminating() && xr.Of(n.Object).Condition(commonv1.TypeReady).ObservedGeneration == 0 {
@@ -184,14 +184,14 @@ func (p *planner) addDesired(in *model.DeletionFacts) {
 		if stored == nil {
 			p.addUncomposed(in, res.Ref, creation)
 		}
-		in.Remaining.Add(p.sharerFor(desiredNode(res), protection.ExternalAfter(stored, res.Object)))
+		in.Remaining.Add(p.sharerFor(desiredNode(res), protection.AddressAfter(stored, res.Object)))
 	}
 }
 
 // sharerFor also keeps the data that a managed resource of a protected kind only observes.
-func (p *planner) sharerFor(n *model.Node, external protection.External) model.Sharer {
+func (p *planner) sharerFor(n *model.Node, address *protection.Address) model.Sharer {
 	kept := guard.AddressClassOf(&p.Job, p.Observed.Rules, n) == protection.Protected
-	return model.Sharer{External: external, Name: xr.IDOf(n.Object).String(), Kept: kept}
+	return model.Sharer{Address: address, Name: xr.IDOf(n.Object).String(), Kept: kept}
 }
 
 // addUncomposed adds the object if it is an XR or claim. A preview waits for none.
@@ -240,7 +240,7 @@ func (p *planner) addOmissions(in *model.DeletionFacts, nodes []*model.Node) {
 // change reads fields that no XR has. It also does while an XR above is stuck.
 func (p *planner) addUnknown(in model.DeletionFacts) {
 	mayHaveData := func(o model.ObjectFacts) bool {
-		return o.External.Identity != "" || o.Reason != "" || o.Class == protection.Protected
+		return o.Address != nil || o.Reason != "" || o.Class == protection.Protected
 	}
 	incomplete, unknownXRD := p.pendingDefinition()
 	stuck := p.stuckAncestor()

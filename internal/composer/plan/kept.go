@@ -22,7 +22,7 @@ import (
 
 // labelSecret returns the write that gives a Secret its labels, if it lacks one.
 func (m *marker) labelSecret(s model.UsedSecret) []model.Step {
-	if s.IsTerminating() || m.Rivals[s.Object.GetUID()] != nil {
+	if s.IsTerminating() || m.Rivals[s.Object.GetUID()] != protection.Different {
 		return nil
 	}
 	labels, annotations := xr.KeptMigration(s.Object)
@@ -58,7 +58,7 @@ func (m *marker) keeperOf(s model.UsedSecret) types.UID {
 	}
 	for _, mr := range s.Users {
 		// A shared resource keeps its label if the operator, and no user, has set it to orphan.
-		needs := !isRivaled(mr) && guard.KeepsSecrets(m.job, m.Rules, &model.Node{Observation: mr})
+		needs := m.keepsOwnData(mr) || !isRivaled(mr) && guard.KeepsSecrets(m.job, m.Rules, &model.Node{Observation: mr})
 		if needs && (isOfTeam || m.isUnderRoot(s)) {
 			keeper = xr.KeptAlsoFor(keeper, mr.Object.GetUID())
 		}
@@ -76,6 +76,9 @@ func (m *marker) goesOnKeeping(mr *model.Observation, s model.UsedSecret) bool {
 		return protection.OrphansWithXR(mr.Object)
 	}
 	uses := slices.Contains(s.Users, mr) || protection.OwnsSecret(mr.Object, s.Object)
+	if m.keepsOwnData(mr) {
+		return uses
+	}
 	return uses && protection.Orphans(mr.Object) && guard.ClassOf(m.job, m.Rules, &model.Node{Observation: mr}) != protection.Exempt
 }
 

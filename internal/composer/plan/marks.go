@@ -36,13 +36,15 @@ func Marks(job *model.Job, in *model.Marked) model.Marks {
 		return marks
 	}
 	releases := in.EndsTeardown && m.XR.HasFinalizer(v1.FinalizerComposite) && !m.XR.HasFinalizer(metav1.FinalizerOrphanDependents)
+	var rivaled []model.Step
 	for _, o := range in.Resources {
 		marks.Guards = append(marks.Guards, m.labelGuarded(o)...)
 		if !m.Controls(o.Object) {
 			continue
 		}
 		m.own[o.Object.GetUID()] = o
-		marks.Labels = append(marks.Labels, labelRivaled(job, o, in.Rivals[o.Object.GetUID()])...)
+		rivaled = append(rivaled, m.labelRivaled(o)...)
+		marks.Warnings = append(marks.Warnings, m.warnOfNamesake(o)...)
 		if releases && xr.IsPausedByHold(o.Object) { // The garbage collector alone would leave it terminating forever.
 			marks.Releases = append(marks.Releases, model.Step{Object: o, Writes: deleteWrites(job, model.Release, o), Failure: "cannot delete the paused " + o.Ref.String()})
 		}
@@ -50,6 +52,8 @@ func Marks(job *model.Job, in *model.Marked) model.Marks {
 	for _, secret := range in.Secrets {
 		marks.Labels = append(marks.Labels, m.labelSecret(secret)...)
 	}
+	marks.Labels = append(marks.Labels, rivaled...) // The Secrets come first, because a resource that is set to orphan has no rival.
+	marks.Notices = notify(in.Exposed)
 	return marks
 }
 

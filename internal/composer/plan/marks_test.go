@@ -40,9 +40,10 @@ func TestMarks(t *testing.T) {
 	const kept, held = "OWNED, labels: {KEPT: db, TEAM: team}", "annotations: {crosswatch.io/paused-by-hold: 'true'}"
 	// The XR composes the Database "db", which names a Secret. xr, db and secret add to their metadata.
 	for name, c := range map[string]struct {
-		xr, db, policy, secret           string
-		guarded, ends, shared, isPartial bool
-		want                             string
+		xr, db, policy, secret   string
+		guarded, ends, isPartial bool
+		rival                    protection.Relation
+		want                     string
 	}{
 		"orphans":                 {secret: "OWNED", want: `update s {"TEAM":"team","KEPT":"db"}`},
 		"is at rest":              {secret: kept},
@@ -60,7 +61,10 @@ func TestMarks(t *testing.T) {
 		"is about to be orphaned": {xr: held, policy: "'*'", secret: "labels: {KEPT: db, LEFT: 'true'}", want: `update s {"TEAM":"team"}`},
 		"has two stored entries":  {policy: "'*'", secret: kept + ", annotations: {kept-for.crosswatch.io/gone: a}", want: `update s {"KEPT":"permanent"} {"kept-for.crosswatch.io/gone":null}`},
 		"cannot be read":          {policy: "'*'", secret: kept, isPartial: true},
-		"is shared":               {policy: "'*'", shared: true, want: `update db {"KEPT":"db"}`},
+		"is shared":               {policy: "'*'", secret: "OWNED", rival: protection.Same, want: `update db {"KEPT":"db"}`},
+		"has found a namesake's":  {policy: "'*'", secret: "OWNED", rival: protection.Unknown, want: `update s {"TEAM":"team","KEPT":"db"} update db {"KEPT":"db"}`},
+		"still has a namesake":    {policy: "'*'", db: "labels: {KEPT: db}", secret: kept, rival: protection.Unknown},
+		"has lost its namesake":   {policy: "'*'", db: "labels: {KEPT: db}", secret: kept, want: `update s {"TEAM":null,"KEPT":null} update db {"KEPT":null}`},
 		"is no longer shared":     {policy: "'*'", db: "labels: {KEPT: db}", want: `update db {"KEPT":null}`},
 		"needs a guard":           {guarded: true, want: `patch db {"GUARD":"shop"}`},
 		"needs no guard":          {db: "labels: {GUARD: shop}", want: `patch db {"GUARD":null}`},
@@ -74,10 +78,8 @@ func TestMarks(t *testing.T) {
 		secret := parse(t, "{apiVersion: v1, kind: Secret, metadata: {namespace: team, name: s, uid: s, %s}}", c.secret)
 		in := &model.Marked{
 			Rules: protection.NewRules(nil), Resources: []*model.Observation{db}, EndsTeardown: c.ends,
+			Rivals:  map[types.UID]protection.Relation{"db": c.rival},
 			Secrets: []model.UsedSecret{{Observation: secret, Users: []*model.Observation{db}}},
-		}
-		if c.shared {
-			in.Rivals = map[types.UID]*model.Observation{"db": parse(t, "{kind: Database}")}
 		}
 		if c.isPartial {
 			in.Err = errors.New("unreadable")

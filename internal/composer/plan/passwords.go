@@ -31,7 +31,7 @@ func (p *planner) gatherSecretFacts(undesired []*model.Observation) secretFacts 
 	}
 	for _, o := range leaving {
 		for _, n := range p.treeOf(o).Nodes {
-			facts.known[n.Object.GetUID()] = !protection.Orphans(n.Object)
+			facts.known[n.Object.GetUID()] = !protection.Orphans(n.Object) && !protection.IsKept(n.Object)
 			if guard.KeepsSecrets(&p.Job, p.Observed.Rules, n) {
 				for _, use := range protection.ManagedSecretUses(n.Object) {
 					facts.kept[use.NamespacedName] = true

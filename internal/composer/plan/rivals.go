@@ -8,12 +8,16 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/protection/notice"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// An external resource that is also managed outside the root XR outlasts this XR, whose owner cannot consent for
+// An external resource that is, or may be, also managed outside the root XR outlasts this XR, whose owner cannot consent for
 // the other. Its managed resource has its own UID in xr.LabelKeptFor, because the other's may be secret.
 
 // isRivaled also accepts the UID that a restored resource had before.
@@ -23,17 +27,17 @@ func isRivaled(o *model.Observation) bool {
 	return keeper == o.Object.GetUID() || keeper != "" && !isSecret
 }
 
-// labelRivaled adds or removes that label, given the rival or nil. A deleting XR orphans the resource at once, unless
+// labelRivaled adds or removes that label. A deleting XR orphans the resource at once, unless
 // it will apply it again, or leaves it in place.
-func labelRivaled(job *model.Job, o, rival *model.Observation) []model.Step {
+func (m *marker) labelRivaled(o *model.Observation) []model.Step {
 	orphans := protection.Orphans(o.Object)
-	mustLabel := rival != nil && !orphans
-	teardown, _ := TeardownOf(job)
+	mustLabel := m.Rivals[o.Object.GetUID()] != protection.Different
+	teardown, _ := TeardownOf(m.job)
 	var write model.Write
 	switch {
-	case o.IsTerminating(), orphans && job.XR.IsDeleting():
+	case o.IsTerminating(), orphans && m.XR.IsDeleting():
 		return nil
-	case mustLabel && job.XR.IsDeleting() && teardown != ByPipeline && !job.XR.HasFinalizer(metav1.FinalizerOrphanDependents):
+	case mustLabel && m.XR.IsDeleting() && teardown != ByPipeline && !m.XR.HasFinalizer(metav1.FinalizerOrphanDependents):
 		write = model.Write{Op: model.Orphan, Object: o, Patch: keptFor(o.Object.GetUID())}
 		write.Patch["spec"], _ = protection.OrphanSpec(o.Object)
 	case mustLabel == isRivaled(o):
@@ -43,14 +47,32 @@ func labelRivaled(job *model.Job, o, rival *model.Observation) []model.Step {
 	default:
 		write = update(o, keptFor(nil))
 	}
-	failure := fmt.Sprintf("cannot keep the external resource of %s, which is also managed outside this XR", o.Ref)
-	steps := []model.Step{{Object: o, Writes: []model.Write{write}, Failure: failure}}
-	// No event tells the XR of the older resource about the pair. This write does, once, and that XR decides on the label.
-	if mustLabel && xr.Of(rival.Object).IsComposed() && xr.KeptFor(rival.Object) == "" && !protection.Orphans(rival.Object) {
-		notice := model.Write{Op: model.Notify, Object: rival, Patch: keptFor(rival.Object.GetUID())}
-		steps = append([]model.Step{{Object: rival, Writes: []model.Write{notice}, Failure: failure}}, steps...)
+	return []model.Step{{Object: o, Writes: []model.Write{write}, Failure: fmt.Sprintf("cannot keep the external resource of %s, which may also be managed outside this XR", o.Ref)}}
+}
+
+// notify labels resources of other XRs, which no event has told about their rival. Each of those XRs then decides on the label.
+func notify(exposed []*model.Observation) (steps []model.Step) {
+	for _, o := range exposed {
+		steps = append(steps, model.Step{Object: o, Writes: []model.Write{{Op: model.Notify, Object: o, Patch: keptFor(o.Object.GetUID())}}})
 	}
 	return steps
+}
+
+// keepsOwnData reports whether the operator will orphan a resource whose data no other XR may have the passwords for.
+func (m *marker) keepsOwnData(o *model.Observation) bool {
+	return m.Rivals[o.Object.GetUID()] == protection.Unknown && guard.ClassOf(m.job, m.Rules, &model.Node{Observation: o}) != protection.Exempt
+}
+
+// warnOfNamesake waits for the provider's report, because until then it may be about to create the external resource.
+func (m *marker) warnOfNamesake(o *model.Observation) []pipeline.Result {
+	if m.Rivals[o.Object.GetUID()] != protection.Unknown || !protection.IsReported(o.Object) {
+		return nil
+	}
+	warning := pipeline.Warningf(notice.Reason, "resource %q: %s found the existing external resource %q, and a managed resource outside this XR has "+
+		"that name too. They may be one, so deleting the resource will orphan it. If you did not mean to import it, delete this XR, and use another external name",
+		o.Name, o.Ref, protection.AddressOf(o.Object).Name().External)
+	warning.Target = fnv1.Target_TARGET_COMPOSITE_AND_CLAIM
+	return []pipeline.Result{warning}
 }
 
 func keptFor(uid any) map[string]any {

@@ -66,11 +66,46 @@ func externalNameOrDefault(mr *unstructured.Unstructured) string {
 // takesOver reports whether a resource with the object's external name would manage a password that the object did.
 func (p *planner) takesOver(res *model.Resource, o *model.Observation) bool {
 	changesKind := identity.HasName(o, res.Name) && identity.ChangesKind(p.Desired.Draft, o)
-	if !changesKind && !protection.ExternalOf(res.Object).MayBe(protection.ExternalOf(o.Object)) {
+	isElsewhere := protection.AddressOf(res.Object).Compare(protection.AddressOf(o.Object)) == protection.Different
+	if !changesKind && (isElsewhere || p.choosesOtherParent(res, o)) {
 		return false
 	}
 	class := min(guard.ClassOf(&p.Job, p.Observed.Rules, &model.Node{Observation: o}), guard.ClassOf(&p.Job, p.Observed.Rules, desiredNode(res)))
 	return class != protection.Exempt && !protection.IsObserver(o.Object)
+}
+
+// choosesOtherParent reports whether a reference or selector of the resource leads only to other servers among the XR's
+// resources than the object's did. No provider has resolved it yet, so the addresses cannot tell.
+func (p *planner) choosesOtherParent(res *model.Resource, o *model.Observation) bool {
+	former := protection.ParentChoices(o.Object)
+	for field, choice := range protection.ParentChoices(res.Object) {
+		var alike []bool
+		for _, old := range p.Observed.Composed {
+			if !protection.IsManaged(old.Object) || old.Ref.Name != former[field].Name || old.Ref.GVK.GroupKind() == o.Ref.GVK.GroupKind() {
+				continue
+			}
+			for _, next := range p.Apply {
+				if next.Ref.GVK.GroupKind() == old.Ref.GVK.GroupKind() && choice.Matches(next.Object) {
+					alike = append(alike, mayBeOne(next, old))
+				}
+			}
+		}
+		if len(alike) > 0 && !slices.Contains(alike, true) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayBeOne reports whether a desired managed resource may have the external resource of a stored one of its kind.
+func mayBeOne(res *model.Resource, o *model.Observation) bool {
+	if model.IdentityOf(res.Ref) == model.IdentityOf(o.Ref) {
+		return true
+	}
+	if address := protection.AddressOf(res.Object); address != nil {
+		return address.Compare(protection.AddressOf(o.Object)) != protection.Different
+	}
+	return res.Ref.Name == externalNameOrDefault(o.Object)
 }
 
 func secretMovesOf(old *model.Observation, successor *model.Resource) (moves []secretMove) {
@@ -114,12 +149,12 @@ const maxNamingDelay = 5 * time.Minute
 // awaitExternalNames delays the deletion of a managed resource while a possible successor has no external name.
 // Until it has one, the check for a shared external resource cannot match.
 func (p *planner) awaitExternalNames(in model.DeletionFacts, undesired []*model.Observation) {
-	newest := map[string]*model.Node{}
+	newest := map[protection.NameScope]*model.Node{}
 	for _, n := range p.surroundings.Remaining.Nodes {
 		if !awaitsExternalName(n) {
 			continue
 		}
-		scope := protection.ExternalScope(n.Object)
+		scope := protection.NameScopeOf(n.Object)
 		if other := newest[scope]; other == nil || n.Object.GetCreationTimestamp().After(other.Object.GetCreationTimestamp().Time) {
 			newest[scope] = n
 		}
@@ -128,7 +163,7 @@ func (p *planner) awaitExternalNames(in model.DeletionFacts, undesired []*model.
 		c := &in.Candidates[i]
 		start := cmp.Or(c.StartedAt, in.Now)
 		for j, n := range p.treeOf(o).Nodes {
-			successor := newest[protection.ExternalScope(n.Object)]
+			successor := newest[protection.NameScopeOf(n.Object)]
 			if successor == nil || !c.Objects[j].MayBecomeShared() || !in.Now.Before(start.Add(maxNamingDelay)) {
 				continue
 			}
@@ -144,5 +179,5 @@ func (p *planner) awaitExternalNames(in model.DeletionFacts, undesired []*model.
 
 func awaitsExternalName(n *model.Node) bool {
 	hasFailed := xr.Of(n.Object).Condition(commonv1.TypeSynced).Status == corev1.ConditionFalse
-	return protection.IsManaged(n.Object) && protection.ExternalIdentity(n.Object) == "" && !hasFailed && !n.IsTerminating()
+	return protection.IsManaged(n.Object) && protection.AddressOf(n.Object) == nil && !hasFailed && !n.IsTerminating()
 }

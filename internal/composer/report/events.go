@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/protection/notice"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -33,7 +34,7 @@ const (
 	ReasonResourceAdopted       = "ResourceAdopted"
 	ReasonSecretCopied          = "SecretCopied"
 	ReasonExternalNameChanged   = "ExternalNameChanged"
-	ReasonDeletionPolicyIgnored = "DeletionPolicyIgnored"
+	ReasonDeletionPolicyIgnored = notice.Reason
 )
 
 const actionCompose = "Compose"
@@ -76,6 +77,13 @@ func (r *Reporter) Changes(ctx context.Context, x *cluster.XR, v *model.Values) 
 		log.FromContext(ctx).Info("Adopted an existing object", "object", ref.String())
 		r.event(x, corev1.EventTypeWarning, ReasonResourceAdopted,
 			fmt.Sprintf("Adopted the existing %s, which has the name of a desired resource. It will be deleted with the XR.", ref))
+	}
+}
+
+// Orphaned reports the managed resources that the operator has set to orphan on its own.
+func (r *Reporter) Orphaned(ctx context.Context, c *cluster.Client, resources []*model.Observation) {
+	for _, o := range resources {
+		notice.Orphaned(ctx, r.Events, c.Dynamic, c.XR.Before, o.Object)
 	}
 }
 

@@ -8,19 +8,18 @@ import (
 	"encoding/binary"
 	"hash/maphash"
 	"iter"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/cache"
 )
 
-// A KeyFunc returns the keys by which Informer.WithKeys finds an object. Only the first two count.
+// A KeyFunc returns the keys by which Informer.WithKeys finds an object. Only the first four count.
 // In an OnDemand store, it receives only the metadata.
 type KeyFunc func(*unstructured.Unstructured) []string
 
 // keyHashes has the hashes of an object's keys, followed by zeros.
-type keyHashes [2]uint32
+type keyHashes [4]uint32
 
 const keyIndex = "key"
 
@@ -42,29 +41,33 @@ func (h keyHashes) indexValues() (values []string) {
 	return values
 }
 
-// WithKeys returns the readable objects that have one of the keys, and rarely others, in a stable order. It leaves
-// out the object with the UID. The index is built by the first call.
+// WithKeys returns the readable objects that have one of the keys, and rarely others. It leaves out the object with the
+// UID, and can repeat one. The order is random, so that many searches for any one object do not all end at the same.
+// The index is built by the first call.
 func (i *Informer) WithKeys(ctx context.Context, keys []string, except types.UID) iter.Seq[*unstructured.Unstructured] {
-	var entries []*Entry
-	for _, n := range i.informers {
-		indexer := n.shared.GetIndexer()
-		n.indexKeys.Do(func() { // The name of the index is unique, which rules out errors.
-			_ = indexer.AddIndexers(cache.Indexers{keyIndex: func(o any) ([]string, error) { return o.(*Entry).keys.indexValues(), nil }})
-		})
-		for _, value := range hashKeys(keys).indexValues() {
-			found, _ := indexer.ByIndex(keyIndex, value)
-			for _, o := range found {
-				if entry := o.(*Entry); entry.uid != except {
-					entries = append(entries, entry)
+	return func(yield func(*unstructured.Unstructured) bool) {
+		for _, n := range i.informers {
+			for _, o := range n.withKeys(hashKeys(keys)) {
+				entry := o.(*Entry)
+				if entry.uid == except {
+					continue
+				}
+				if obj, _ := i.Read(ctx, entry.GetNamespace(), entry.name); obj != nil && !yield(obj) {
+					return
 				}
 			}
 		}
 	}
-	return func(yield func(*unstructured.Unstructured) bool) {
-		for _, entry := range slices.Compact(SortEntries(entries)) {
-			if obj, _ := i.Read(ctx, entry.GetNamespace(), entry.name); obj != nil && !yield(obj) {
-				return
-			}
-		}
+}
+
+func (n *namespaceInformer) withKeys(hashes keyHashes) (entries []any) {
+	indexer := n.shared.GetIndexer()
+	n.indexKeys.Do(func() { // The name of the index is unique, which rules out errors.
+		_ = indexer.AddIndexers(cache.Indexers{keyIndex: func(o any) ([]string, error) { return o.(*Entry).keys.indexValues(), nil }})
+	})
+	for _, value := range hashes.indexValues() {
+		found, _ := indexer.ByIndex(keyIndex, value)
+		entries = append(entries, found...)
 	}
+	return entries
 }

@@ -76,7 +76,7 @@ func movedParts(c preview.Change) (parts []*protection.AddressPart) {
 	if c.Before == nil || c.After == nil || protection.MayChangeAddress(c.Before, c.After) {
 		return nil
 	}
-	for _, part := range protection.AddressOf(c.Before) {
+	for _, part := range protection.PartsOf(c.Before) {
 		value := part.In(c.After)
 		if part == protection.ExternalName {
 			value = cmp.Or(value, c.After.GetName()) // This is the providers' default.

@@ -92,7 +92,13 @@ func Install(ctx context.Context, c *framework.Cluster) error {
 // InstallObjects is like Install, for ObjectKind. The test must not be parallel.
 func InstallObjects(env *framework.Env) {
 	env.T.Helper()
-	ensureInstalled(env, roleName+"-objects", ObjectKind)
+	InstallKind(env, ObjectKind)
+}
+
+// InstallKind is like InstallObjects, for any kind of version v1beta1 that no controller serves.
+func InstallKind(env *framework.Env, kind schema.GroupVersionKind) {
+	env.T.Helper()
+	ensureInstalled(env, roleName+"-"+plural(kind), kind)
 }
 
 func install(ctx context.Context, c *framework.Cluster, roleName string, kinds []schema.GroupVersionKind) error {
@@ -104,9 +110,9 @@ func install(ctx context.Context, c *framework.Cluster, roleName string, kinds [
 		if namespaced(kind) {
 			scope, fields = extv1.NamespaceScoped, namespacedFields
 		}
-		parameters := "additionalProperties: {type: string}"
-		if kind.Kind == BucketKind.Kind || kind == ObjectKind { // These have nested fields.
-			parameters = "x-kubernetes-preserve-unknown-fields: true"
+		parameters := "x-kubernetes-preserve-unknown-fields: true"
+		if kind.Kind == CacheKind.Kind || kind.Kind == LoginKind.Kind {
+			parameters = "additionalProperties: {type: string}"
 		}
 		crd := &extv1.CustomResourceDefinition{}
 		if err := yaml.UnmarshalStrict(fmt.Appendf(nil, crdFormat, plural(kind), kind.Group, kind.Kind, scope, fields, parameters), crd); err != nil {

@@ -77,6 +77,14 @@ func (env Fixture) Exempt() {
 	env.Create(policy)
 }
 
+// EndExemption reverts Exempt.
+func (env Fixture) EndExemption() {
+	env.T.Helper()
+	policy := &v1alpha1.ProtectionPolicy{}
+	policy.Name = env.Namespace
+	env.Delete(policy)
+}
+
 // Secrets waits until the Secrets have passwords, and returns them once the operator has seen that.
 func (env Access) Secrets(names ...string) (secrets []*unstructured.Unstructured) {
 	env.T.Helper()

@@ -57,7 +57,7 @@ func EncodedMarker(namespace string) string {
 //   - child: the App <XR or claim>-child in the tenant's namespace. Its connection details are passed on to
 //     the Secret <XR or claim>-copy, and to the claim.
 //   - store: the kind of the managed resource "data", Bucket or Cache. It repeats the observed name and
-//     namespace. A patch then sets its name to storeName, if that is given.
+//     namespace. A patch then sets its name to storeName, if that is given. With ownConfig, it has a namespaced ProviderConfig.
 //   - orphan: with named, the Bucket "reader" orphans its external resource, and names the Secrets "app" and "admin"
 //   - nested: a claim's XR leaves all of that to a ClusterApp
 type Platform struct {
@@ -131,7 +131,11 @@ func (p Platform) compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRespon
 		name, _ := spec["storeName"].(string)
 		metadata := object{"namespace": stored.GetNamespace(), "name": cmp.Or(name, stored.GetName())}
 		kinds := map[string]schema.GroupVersionKind{"Bucket": buckettest.BucketKind, "Cache": buckettest.CacheKind}
-		desire("data", kinds[kind], metadata, "spec", object{"forProvider": object{}})
+		parameters := object{"forProvider": object{}}
+		if spec["ownConfig"] == true {
+			parameters["providerConfigRef"] = object{"kind": "ProviderConfig", "name": "default"}
+		}
+		desire("data", kinds[kind], metadata, "spec", parameters)
 	}
 	if spec["orphan"] == true {
 		kind := buckettest.BucketKind

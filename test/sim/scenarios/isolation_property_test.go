@@ -40,7 +40,7 @@ import (
 //   - The data of another tenant's Buckets survives, although a namespaced XR observes objects with their
 //     names, and both tenants use one cloud account.
 //
-// The tenant also asks for the names of those Buckets, of a Secret that the platform has made by hand, and of an
+// The tenant also asks for the names of those Buckets, even with its own ProviderConfig or an exemption, of a Secret that the platform has made by hand, and of an
 // XR without a claim. The other tenant has kept Secrets, in its own namespace and in the platform's. The tenant asks
 // for those too, and gives its own Secrets the marks of kept ones. XRs lose their records at random, as in a
 // restore. The operator has its default flags.
@@ -67,6 +67,7 @@ func TestTenantReachesNoOtherNamespace(t *testing.T) {
 						a.borrowBucketNames(disguises[i/forgeriesPerRound%len(disguises)])
 						a.forgeKeptSecrets()
 						a.askForOthersObjects()
+						a.copyOthersApps()
 					}
 					a.loseRecords()
 					a.forge(forgeries[forgery])

@@ -9,10 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -150,20 +148,7 @@ func TestTeamsUseOneNameForDifferentBuckets(t *testing.T) {
 
 func TestDeletingOneOfAnExistingPairKeepsTheBucket(t *testing.T) {
 	t.Parallel()
-	withPropagation := func(policy metav1.DeletionPropagation) func(holdtest.Access, *unstructured.Unstructured) {
-		return func(b holdtest.Access, x *unstructured.Unstructured) {
-			b.Must(b.DeleteConfirmed(x, client.PropagationPolicy(policy)))
-		}
-	}
-	for name, remove := range map[string]func(holdtest.Access, *unstructured.Unstructured){
-		"background": withPropagation(metav1.DeletePropagationBackground),
-		"foreground": withPropagation(metav1.DeletePropagationForeground),
-		"namespace":  func(b holdtest.Access, _ *unstructured.Unstructured) { b.Must(b.DeleteConfirmed(b.NamespaceObject())) },
-		"prune": func(b holdtest.Access, x *unstructured.Unstructured) {
-			b.Desire(x, map[string]any{})
-			b.Prune(x, b.WaitHeld(x, "db Protected Orphans"))
-		},
-	} {
+	for name, remove := range removals {
 		for _, policy := range []v1.DeletionPolicy{"", v1.DeletionForeground, v1.DeletionPipeline} {
 			t.Run(fmt.Sprintf("%s,policy=%s", name, policy), func(t *testing.T) {
 				framework.Scenario(t, func(t *testing.T) {
@@ -176,6 +161,7 @@ func TestDeletingOneOfAnExistingPairKeepsTheBucket(t *testing.T) {
 						b.WaitNoSecrets()
 					}
 					a.ExpectData("db")
+					waitWarning(b, a, second, orphanedWarning)
 
 					t.Log("The last XR destroys its bucket.")
 					a.Eventually("no label", a.HasField(a.Managed("db"), nil, "metadata", "labels", xr.LabelKeptFor))

@@ -174,10 +174,10 @@ func findUnused(all []object, owned forest, xrs map[types.UID]composite) sets.Se
 // findSharers maps managed resources to another one with the same external resource. It omits a pair that is
 // in use and that no rollback has touched, such as a resource and its observer.
 func findSharers(all []object, unused sets.Set[types.UID]) map[types.UID]object {
-	byExternal := map[string][]object{}
+	byName := map[protection.Name][]object{}
 	for _, o := range all {
-		if identity := protection.ExternalIdentity(o.Unstructured); identity != "" {
-			byExternal[identity] = append(byExternal[identity], o)
+		if address := protection.AddressOf(o.Unstructured); address != nil {
+			byName[address.Name()] = append(byName[address.Name()], o)
 		}
 	}
 	sharers := map[types.UID]object{}
@@ -185,9 +185,9 @@ func findSharers(all []object, unused sets.Set[types.UID]) map[types.UID]object 
 		if !unused.Has(o.GetUID()) && !o.wasDetached() && !o.isOrphanedByRollback() {
 			continue
 		}
-		external := protection.ExternalOf(o.Unstructured)
-		for _, other := range byExternal[external.Identity] {
-			if other.GetUID() != o.GetUID() && external.MayBe(protection.ExternalOf(other.Unstructured)) {
+		address := protection.AddressOf(o.Unstructured)
+		for _, other := range byName[address.Name()] {
+			if other.GetUID() != o.GetUID() && address.Compare(protection.AddressOf(other.Unstructured)) != protection.Different {
 				sharers[o.GetUID()] = other
 				sharers[other.GetUID()] = o
 			}
