@@ -56,15 +56,15 @@ type configScope struct {
 	namespace string
 }
 
-// Compare is symmetric, but only Same without defaulted fields is transitive.
+// Compare is symmetric, but not transitive.
 func (a *Address) Compare(b *Address) Relation {
 	if a == nil || b == nil || a.name != b.name {
 		return Different
 	}
-	if a.id != "" && b.id != "" && a.id != b.id {
-		return Different
-	}
 	relation := a.fields.compare(b.fields)
+	if a.id != "" && b.id != "" {
+		relation = min(relation, compareNames(a.id, b.id))
+	}
 	if a.config != b.config {
 		return min(relation, Unknown)
 	}

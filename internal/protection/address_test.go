@@ -104,6 +104,7 @@ func TestComparisonOfAddresses(t *testing.T) {
 		{Unknown, "a selector is not resolved", gcpDatabase, parameters("instance: x, instanceRef: {name: x}, instanceSelector: {}", "instanceSelector: {}")},
 		{Unknown, "no selector is resolved", gcpDatabase, parameters("instanceSelector: {}", "instanceSelector: {}")},
 		{Unknown, "a path may stand for the name", gcpDatabase, parameters("instance: x", "instance: projects/p/instances/x")},
+		{Unknown, "an import may report the ID in another form", gcpDatabase, ids("x/shop", "projects/p/instances/x/shop")},
 		{Unknown, "two fields may name one parent", eventHub, parameters("namespaceName: a", "namespaceId: /b")},
 		{Unknown, "none of the known parents is set", eventHub, parameters("futureParent: a", "futureParent: b")},
 		{Unknown, "the provider patches the namespace", kubeObject, both(mrFields{parameters: platformVolume, spec: "references: [{toFieldPath: metadata.namespace}]"})},

@@ -54,12 +54,19 @@ func (f addressField) compare(other addressField) Relation {
 }
 
 func (f addressField) compareValues(other addressField) Relation {
-	// GCP accepts either the name or the path of many parents.
-	mayBeItsPath := strings.HasSuffix(f.value, "/"+other.value) || strings.HasSuffix(other.value, "/"+f.value)
+	relation := compareNames(f.value, other.value)
+	if f.role == possibleParent || other.role == possibleParent {
+		return max(relation, Unknown)
+	}
+	return relation
+}
+
+// compareNames allows for providers that use either the name of a resource, or a path that ends in it.
+func compareNames(a, b string) Relation {
 	switch {
-	case f.value == other.value:
+	case a == b:
 		return Same
-	case f.role == possibleParent, other.role == possibleParent, mayBeItsPath:
+	case strings.HasSuffix(a, "/"+b), strings.HasSuffix(b, "/"+a):
 		return Unknown
 	}
 	return Different
