@@ -29,6 +29,7 @@ var workloads = map[string]func(*scaleRun, context.Context) error{
 	"wide":         (*scaleRun).measureWide,
 	"unreferenced": (*scaleRun).measureUnreferenced,
 	"fleet":        (*scaleRun).measureFleet,
+	"servers":      (*scaleRun).measureServers,
 }
 
 // A build is an operator binary under test.

@@ -6,6 +6,9 @@ rules:
 - apiGroups: [""]
   resources: [configmaps]
   verbs: [get, list, watch, create, patch, delete]
+- apiGroups: [postgresql.sql.m.crossplane.io]
+  resources: [databases]
+  verbs: [get, list, watch, create, patch, delete]
 - nonResourceURLs: [/metrics]
   verbs: [get]
 ---
