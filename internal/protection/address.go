@@ -30,7 +30,10 @@ type Address struct {
 	// config tells apart the ProviderConfigs of one name.
 	config configScope
 	// id is status.atProvider.id in lower case, or empty.
-	id     string
+	id string
+	// uid is that of the object which a provider-kubernetes Object has observed, or empty. It tells two clusters apart.
+	// Within one cluster it says nothing, because an object can be recreated.
+	uid    string
 	fields fields
 }
 
@@ -65,10 +68,13 @@ func (a *Address) Compare(b *Address) Relation {
 	if a.id != "" && b.id != "" {
 		relation = min(relation, compareNames(a.id, b.id))
 	}
-	if a.config != b.config {
-		return min(relation, Unknown)
+	switch {
+	case a.config == b.config:
+		return relation
+	case a.uid != "" && b.uid != "" && a.uid != b.uid:
+		return Different
 	}
-	return relation
+	return min(relation, Unknown)
 }
 
 // Name returns the zero value for a nil Address.
@@ -98,6 +104,7 @@ func AddressAfter(stored, desired *unstructured.Unstructured) *Address {
 		return nil
 	}
 	after.id = ""
+	after.uid = ""
 	if stored != nil {
 		if before := AddressOf(stored); before.Compare(after) != Different {
 			return before
@@ -116,6 +123,9 @@ func newAddress(mr *unstructured.Unstructured, externalName string) *Address {
 	a := &Address{name: Name{NameScopeOf(mr), externalName}, config: configScope{group: mr.GroupVersionKind().Group}, fields: fieldsOf(mr)}
 	if specString(mr, "providerConfigRef", "kind") == "ProviderConfig" {
 		a.config.namespace = mr.GetNamespace()
+	}
+	if manifest(mr) != nil {
+		a.uid, _, _ = unstructured.NestedString(mr.Object, "status", "atProvider", "manifest", "metadata", "uid")
 	}
 	// Some providers have numeric IDs, and report 0 until they have observed the resource.
 	if id, _, _ := unstructured.NestedFieldNoCopy(mr.Object, "status", "atProvider", "id"); id != nil && fmt.Sprint(id) != "0" {

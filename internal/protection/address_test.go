@@ -47,6 +47,10 @@ func (f mrFields) in(t *testing.T, namespace string) *unstructured.Unstructured 
 		apiVersion, kind, namespace, f.metadata, f.parameters, f.spec, f.status))
 }
 
+func observingUID(spec, uid string) mrFields {
+	return mrFields{kind: kubeObject, parameters: commonNamespace, spec: spec, status: "atProvider: {manifest: {metadata: {uid: '" + uid + "'}}}"}
+}
+
 func haveCommonKey(a, b []string) bool {
 	return slices.ContainsFunc(a, func(key string) bool { return slices.Contains(b, key) })
 }
@@ -59,6 +63,9 @@ func TestComparisonOfAddresses(t *testing.T) {
 	specs := func(a, b string) pair { return pair{{spec: a}, {spec: b}} }
 	ids := func(a, b string) pair {
 		return pair{{status: "atProvider: {id: " + a + "}"}, {status: "atProvider: {id: " + b + "}"}}
+	}
+	observed := func(spec, a, b string) pair {
+		return pair{observingUID(spec, a), observingUID(spec, b)}
 	}
 	// project returns a stored MR of a pipeline that has applied the parameters, and one without a project.
 	project := func(applied string) pair {
@@ -82,6 +89,7 @@ func TestComparisonOfAddresses(t *testing.T) {
 		{Same, "the provider will fill in the same project", gcpDatabase, project("")},
 		{Same, "both name one Helm namespace", helmRelease, parameters("namespace: x", "namespace: x")},
 		{Same, "the manifest identifies an Object", kubeObject, pair{{parameters: platformVolume}, {metadata: "annotations: {}", parameters: platformVolume}}},
+		{Same, "one Object has yet to see that its Namespace was recreated", kubeObject, observed("", "a", "b")},
 		{Same, "a Namespace is in no namespace", kubeObject, both(mrFields{parameters: commonNamespace})},
 		{Same, "an Object's manifest is in its namespace by default", kubeObject, parameters(dataVolume, strings.Replace(platformVolume, "platform", "a", 1))},
 		{Same, "a Secret is no parent", unknownKind, parameters("host: x, passwordSecretRef: {name: a}", "host: x, passwordSecretRef: {name: b}")},
@@ -96,6 +104,7 @@ func TestComparisonOfAddresses(t *testing.T) {
 		{Same, "both use one state", workspace, parameters("initArgs: [-backend-config=key=a]", "initArgs: [-backend-config=key=a]")},
 
 		{Unknown, "two ProviderConfigs of one name may lead to one server", pgDatabase, both(mrFields{spec: ownConfig})},
+		{Unknown, "two Objects may have observed one Namespace", kubeObject, observed(ownConfig, "a", "a")},
 		{Unknown, "so may a namespaced and a cluster-scoped one", pgDatabase, specs(ownConfig, "")},
 		{Unknown, "so may those of the two scopes of MRs", s3Bucket, pair{{kind: legacyBucket}, {}}},
 		{Unknown, "the default project may be the chosen one", gcpDatabase, project(`"f:project": {}`)},
@@ -117,6 +126,7 @@ func TestComparisonOfAddresses(t *testing.T) {
 		{Different, "the kinds differ", s3Bucket, pair{{}, {kind: s3Bucket + "Policy"}}},
 		{Different, "the IDs differ", s3Bucket, ids("a", "b")},
 		{Different, "the names of the ProviderConfigs differ", pgDatabase, specs("providerConfigRef: {name: a}", "providerConfigRef: {name: b}")},
+		{Different, "two Objects are in different clusters", kubeObject, observed(ownConfig, "a", "b")},
 		{Different, "the regions differ", rdsCluster, parameters("region: a", "region: b")},
 		{Different, "one difference outweighs a doubt", rdsCluster, pair{{parameters: "region: a", spec: ownConfig}, {parameters: "region: b", spec: ownConfig}}},
 		{Different, "the servers differ", azureDatabase, parameters("serverId: /a", "serverId: /b")},
@@ -206,6 +216,16 @@ func TestTeamsWithTheirOwnServersAreNoCommonOwners(t *testing.T) {
 	} {
 		if haveCommonKey(ManagerOf(mr("a").in(t, "a")).Keys(Owners), IndexKeys(mr("b").in(t, "b"))) {
 			t.Errorf("%s: the search finds the other team's resource", name)
+		}
+	}
+}
+
+func TestObjectsOfOtherClustersAreNoNamesakes(t *testing.T) {
+	t.Parallel()
+	for uids, want := range map[[2]string]bool{{"a", "b"}: false, {"a", "a"}: true, {"a", ""}: true, {"", "a"}: true, {"", ""}: true} {
+		own := ManagerOf(observingUID(ownConfig, uids[0]).in(t, "a"))
+		if got := haveCommonKey(own.Keys(Namesakes), IndexKeys(observingUID(ownConfig, uids[1]).in(t, "b"))); got != want {
+			t.Errorf("with the UIDs %q, the search finds the other Object: %t", uids, got)
 		}
 	}
 }

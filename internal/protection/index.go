@@ -34,41 +34,61 @@ func IndexKeys(obj *unstructured.Unstructured) []string {
 		return []string{string(xr.KeptFor(obj))}
 	}
 	m := ManagerOf(obj)
-	circles := []Circle{Owners, Namesakes}
+	if m.Address == nil {
+		return nil
+	}
+	circle := Owners
 	if m.Joins {
-		circles[0] = Joiners
+		circle = Joiners
 	}
+	parents := m.parents(byValue)
+	keys := slices.Concat(m.Keys(circle), m.key(Namesakes, anyUID, parents), m.key(Namesakes, m.uid, parents))
 	if m.Found && IsReported(obj) && IsExposed(obj) {
-		circles = append(circles, Importers)
+		keys = append(keys, m.key(Importers, m.uid, parents)...)
 	}
-	return m.Keys(circles...)
+	return keys
 }
 
-// Keys returns the keys of the circles around the address. They have the values of the parents, so that a search need
-// not compare the databases of all servers. Owners and Joiners have a second key, which prefers the references.
+// anyUID is in the key by which an address without a UID finds its Namesakes.
+const anyUID = "*"
+
+// Keys returns the keys by which to search the circles around the address. They have the parents and the UID, so that
+// a search need not compare the resources of all servers and clusters.
 func (a *Address) Keys(circles ...Circle) (keys []string) {
 	if a == nil {
 		return nil
 	}
-	var byValue, byTarget []string
-	for _, name := range slices.Sorted(maps.Keys(a.fields)) {
-		if f := a.fields[name]; f.role == parent {
-			byValue = append(byValue, name, f.value)
-			byTarget = append(byTarget, name, cmp.Or(f.target, f.value))
-		}
-	}
-	add := func(circle Circle, namespace string, parents []string) {
-		if !slices.Contains(parents, "") {
-			keys = append(keys, strings.Join(append([]string{string(circle), namespace, a.name.config, a.name.External}, parents...), "\x00"))
-		}
-	}
+	parents := a.parents(byValue)
 	for _, circle := range circles {
-		if circle == Namesakes || circle == Importers {
-			add(circle, "", byValue)
-			continue
+		switch {
+		case circle == Owners, circle == Joiners:
+			keys = slices.Concat(keys, a.key(circle, a.config.namespace, parents), a.key(circle, a.config.namespace, a.parents(byTarget)))
+		case circle == Namesakes && a.uid == "":
+			keys = append(keys, a.key(circle, anyUID, parents)...)
+		default:
+			keys = slices.Concat(keys, a.key(circle, a.uid, parents), a.key(circle, "", parents))
 		}
-		add(circle, a.config.namespace, byValue)
-		add(circle, a.config.namespace, byTarget)
 	}
 	return slices.Compact(keys)
+}
+
+func byValue(f addressField) string  { return f.value }
+func byTarget(f addressField) string { return cmp.Or(f.target, f.value) }
+
+// parents returns the field and the description of each parent.
+func (a *Address) parents(describe func(addressField) string) (words []string) {
+	for _, name := range slices.Sorted(maps.Keys(a.fields)) {
+		if f := a.fields[name]; f.role == parent {
+			words = append(words, name, describe(f))
+		}
+	}
+	return words
+}
+
+// key returns one key, or none if a parent is not resolved.
+func (a *Address) key(circle Circle, qualifier string, parents []string) []string {
+	if slices.Contains(parents, "") {
+		return nil
+	}
+	return []string{strings.Join(append([]string{string(circle), qualifier, a.name.config, a.name.External}, parents...), "\x00")}
 }

@@ -24,6 +24,8 @@ type Marked struct {
 	// Rivals has the UIDs of the resources whose external resource must outlast the XR, each with the Relation to the
 	// managed resource outside the root XR that causes that.
 	Rivals map[types.UID]protection.Relation
+	// Suspects has the resources whose rival is still Unknown after both providers have reported what they manage.
+	Suspects []*Observation
 	// Exposed has managed resources of other XRs, for which one of this XR is such a cause, and that lack their label.
 	Exposed []*Observation
 	// Err is set if Secrets or Rivals may be incomplete.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
@@ -19,7 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// readRivalries sets Rivals and Exposed.
+// readRivalries sets Rivals, Suspects and Exposed.
 func (s *markReader) readRivalries(ctx context.Context) error {
 	search := &rivalSearch{reader: &s.reader, job: s.job, rules: s.out.Rules}
 	s.out.Rivals = map[types.UID]protection.Relation{}
@@ -40,11 +41,15 @@ func (s *markReader) readRivalry(ctx context.Context, search *rivalSearch, o *mo
 		return err
 	}
 	if !protection.Orphans(o.Object) {
-		relation, err := search.relationToRival(ctx, own)
+		other, err := search.rivalOf(ctx, own)
 		if err != nil {
 			return err
 		}
+		relation := own.Compare(other.Address)
 		s.out.Rivals[o.Object.GetUID()] = relation
+		if relation == protection.Unknown && protection.IsReported(o.Object) && isAvailable(other) {
+			s.out.Suspects = append(s.out.Suspects, o)
+		}
 	}
 	exposed, err := search.exposedBy(ctx, own)
 	s.out.Exposed = append(s.out.Exposed, exposed...)
@@ -68,65 +73,71 @@ func (s *markReader) contenderFor(ctx context.Context, o *model.Observation) (co
 	return contender{Observation: o, Manager: protection.ManagerOf(whole), isProtected: isProtected, index: index}, nil
 }
 
-// relationToRival returns Different if the resource may destroy its external resource. One that has created that
-// yields only to a certain rival, because many teams use the same names on their own servers.
-func (s *rivalSearch) relationToRival(ctx context.Context, own contender) (protection.Relation, error) {
-	hasRival, err := s.watchAny(ctx, own, protection.Same, protection.Owners, protection.Joiners)
-	if hasRival || err != nil {
-		return protection.Same, err
+// rivalOf returns the zero value if the resource may destroy its external resource. One that has created that yields
+// only to a certain rival, because many teams use the same names on their own servers.
+func (s *rivalSearch) rivalOf(ctx context.Context, own contender) (rival, error) {
+	found, err := s.watchAny(ctx, own, protection.Same, protection.Owners, protection.Joiners)
+	if found.Address != nil || err != nil || !own.Found {
+		return found, err
 	}
-	if !own.Found {
-		return protection.Different, nil
+	if found, err = s.watchAny(ctx, own, protection.Unknown, protection.Namesakes); found.Address != nil || err != nil {
+		return found, err
 	}
-	hasRival, err = s.watchAny(ctx, own, protection.Unknown, protection.Namesakes)
-	if !hasRival && err == nil {
-		hasRival, err = s.watchAnyInOtherScope(ctx, own)
-	}
-	if hasRival {
-		return protection.Unknown, err
-	}
-	return protection.Different, err
+	return s.watchAnyInOtherScope(ctx, own)
 }
 
-// watchAny reports whether there is a rival whose name is certain, and makes the XR depend on one.
-func (s *rivalSearch) watchAny(ctx context.Context, own contender, atLeast protection.Relation, circles ...protection.Circle) (bool, error) {
+// watchAny returns a rival whose name is certain, if there is one, and makes the XR depend on it. For a contender
+// that may become a suspect, it prefers one that is available.
+func (s *rivalSearch) watchAny(ctx context.Context, own contender, atLeast protection.Relation, circles ...protection.Circle) (found rival, _ error) {
 	for other, err := range s.rivals(ctx, own, atLeast, circles...) {
 		if err != nil {
-			return false, err
+			return rival{}, err
 		}
-		if !other.Presumed {
-			return true, s.watch(ctx, other.Ref)
+		if other.Presumed {
+			continue
+		}
+		found = other
+		if isAvailable(other) || !protection.IsReported(own.Object) {
+			break
 		}
 	}
-	return false, nil
+	if found.Address == nil {
+		return found, nil
+	}
+	return found, s.watch(ctx, found.Ref)
+}
+
+// isAvailable is false while the provider may yet report an ID that tells the rival apart.
+func isAvailable(r rival) bool {
+	return protection.IsReported(r.Object) && xr.Of(r.Object).Condition(commonv1.TypeReady).Reason != commonv1.ReasonCreating
 }
 
 // watchAnyInOtherScope looks for a namesake among the cluster-scoped counterparts of a namespaced resource, or the
 // reverse. It starts their watch only before a resource would lose its label, as after a restart.
-func (s *rivalSearch) watchAnyInOtherScope(ctx context.Context, own contender) (bool, error) {
+func (s *rivalSearch) watchAnyInOtherScope(ctx context.Context, own contender) (rival, error) {
 	ref := own.Ref
 	kind := protection.InOtherScope(ref.GVK.GroupKind())
 	ref.GVK = kind.WithVersion(s.client.Host.WatchedVersion(kind))
 	if ref.GVK.Version == "" && xr.KeptFor(own.Object) != "" {
 		version, err := s.probeOnce(ctx, dependency.Reference{GVK: kind.WithVersion(own.Ref.GVK.Version)})
 		if err != nil && !isUnwatchable(err) {
-			return false, err
+			return rival{}, err
 		}
 		if err == nil {
 			ref.GVK.Version = version
 		}
 	}
 	if ref.GVK.Version == "" {
-		return false, nil
+		return rival{}, nil
 	}
 	ref.Namespace = ""
 	objects, err := s.client.Host.Depend(ctx, ref)
 	if apierror.IsWatchStarting(err) {
-		return false, err
+		return rival{}, err
 	}
 	var isIndexed bool
 	if own.index, isIndexed = objects.(cluster.IndexedObjects); err != nil || !isIndexed {
-		return false, nil //nolint:nilerr // A kind that cannot be watched must not stop the XRs of another.
+		return rival{}, nil //nolint:nilerr // A kind that cannot be watched must not stop the XRs of another.
 	}
 	return s.watchAny(ctx, own, protection.Unknown, protection.Namesakes)
 }

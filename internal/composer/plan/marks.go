@@ -44,7 +44,6 @@ func Marks(job *model.Job, in *model.Marked) model.Marks {
 		}
 		m.own[o.Object.GetUID()] = o
 		rivaled = append(rivaled, m.labelRivaled(o)...)
-		marks.Warnings = append(marks.Warnings, m.warnOfNamesake(o)...)
 		if releases && xr.IsPausedByHold(o.Object) { // The garbage collector alone would leave it terminating forever.
 			marks.Releases = append(marks.Releases, model.Step{Object: o, Writes: deleteWrites(job, model.Release, o), Failure: "cannot delete the paused " + o.Ref.String()})
 		}
@@ -54,6 +53,7 @@ func Marks(job *model.Job, in *model.Marked) model.Marks {
 	}
 	marks.Labels = append(marks.Labels, rivaled...) // The Secrets come first, because a resource that is set to orphan has no rival.
 	marks.Notices = notify(in.Exposed)
+	marks.Warnings = warnOfNamesakes(in.Suspects)
 	return marks
 }
 

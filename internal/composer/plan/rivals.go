@@ -63,16 +63,15 @@ func (m *marker) keepsOwnData(o *model.Observation) bool {
 	return m.Rivals[o.Object.GetUID()] == protection.Unknown && guard.ClassOf(m.job, m.Rules, &model.Node{Observation: o}) != protection.Exempt
 }
 
-// warnOfNamesake waits for the provider's report, because until then it may be about to create the external resource.
-func (m *marker) warnOfNamesake(o *model.Observation) []pipeline.Result {
-	if m.Rivals[o.Object.GetUID()] != protection.Unknown || !protection.IsReported(o.Object) {
-		return nil
+func warnOfNamesakes(suspects []*model.Observation) (warnings []pipeline.Result) {
+	for _, o := range suspects {
+		warning := pipeline.Warningf(notice.Reason, "resource %q: %s found the existing external resource %q, and a managed resource outside this XR has "+
+			"that name too. They may be one, so the operator will orphan it instead of destroying it. If it is not yours, create a new XR with another external name",
+			o.Name, xr.IDOf(o.Object), protection.AddressOf(o.Object).Name().External)
+		warning.Target = fnv1.Target_TARGET_COMPOSITE_AND_CLAIM
+		warnings = append(warnings, warning)
 	}
-	warning := pipeline.Warningf(notice.Reason, "resource %q: %s found the existing external resource %q, and a managed resource outside this XR has "+
-		"that name too. They may be one, so deleting the resource will orphan it. If you did not mean to import it, delete this XR, and use another external name",
-		o.Name, o.Ref, protection.AddressOf(o.Object).Name().External)
-	warning.Target = fnv1.Target_TARGET_COMPOSITE_AND_CLAIM
-	return []pipeline.Result{warning}
+	return warnings
 }
 
 func keptFor(uid any) map[string]any {
