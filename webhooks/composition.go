@@ -30,7 +30,7 @@ import (
 func compositionValidator(c client.Client, d store.Discovery) validator[v1.Composition] {
 	s := &referenceChecker{client: c, discovery: d}
 	return func(ctx context.Context, composition *v1.Composition) (validationResult, error) {
-		out := validationResult{violations: compositionViolations(composition)}
+		out := validationResult{violations: compositionViolations(composition), warnings: unselectiveSecretRequirements(composition)}
 		if _, err := schema.ParseGroupVersion(composition.Spec.CompositeTypeRef.APIVersion); err != nil {
 			return out, nil //nolint:nilerr // reported as a violation
 		}
@@ -54,6 +54,28 @@ func compositionViolations(composition *v1.Composition) (violations []string) {
 		violations = append(violations, "spec.compositeTypeRef.apiVersion: "+err.Error())
 	}
 	return violations
+}
+
+// unselectiveSecretRequirements returns a warning for each requirement of Secrets that has no selector, as when a chart renders a
+// missing value. It is no violation, because a package and a restore drop an empty matchLabels.
+func unselectiveSecretRequirements(composition *v1.Composition) (warnings []string) {
+	for _, step := range composition.Spec.Pipeline {
+		if step.Requirements == nil {
+			continue
+		}
+		for _, r := range step.Requirements.RequiredResources {
+			if r.APIVersion != "v1" || r.Kind != "Secret" || r.Name != nil || r.MatchLabels != nil {
+				continue
+			}
+			where := "all namespaces"
+			if namespace := ptr.Deref(r.Namespace, ""); namespace != "" {
+				where = fmt.Sprintf("namespace %q", namespace)
+			}
+			warnings = append(warnings, fmt.Sprintf("step %q: requirement %q has neither name nor matchLabels, so it matches every Secret in %s: "+
+				"set one of them, or write matchLabels: {} if you mean that", step.Step, r.RequirementName, where))
+		}
+	}
+	return warnings
 }
 
 // referenceChecker checks the objects and kinds that a Composition references.
