@@ -62,6 +62,8 @@ type Observation struct {
 	// Object may be shared with an informer, and must not be modified.
 	Object            *unstructured.Unstructured
 	ConnectionDetails map[string][]byte
+	// DetailsWithheld is the message that explains why functions do not get the object's connection Secret, or "".
+	DetailsWithheld string
 	// State.MarkUndesired sets these. WasUndesired is true if an earlier reconcile found the object undesired.
 	// Hidden is true if it is detached, or another object has its Name, as after a change of kind or a shift
 	// in a numbered list. Functions receive a hidden object only while they desire it.

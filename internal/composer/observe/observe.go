@@ -22,7 +22,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
 // Resources returns the objects that the pipeline receives. rediscovered is that of the previous attempt, if
@@ -30,6 +29,9 @@ import (
 func Resources(ctx context.Context, c *cluster.Client, job *model.Job, rediscovered []model.Rediscovery) (model.Observed, error) {
 	o := newObserver(c, job, model.Observed{State: job.State(), Rediscovered: rediscovered})
 	err := o.observeAll(ctx)
+	if err == nil {
+		err = o.observeDetails(ctx)
+	}
 	if err == nil {
 		err = o.observeConnection(ctx)
 	}
@@ -196,9 +198,6 @@ func (o *observer) add(ctx context.Context, found *model.Observation) error {
 	found.Restored = !o.XR.IsDeleting() && !existing.WasComposed()
 	found.FoundAs = o.rediscoveredAs(found.Ref)
 	found.Name = cmp.Or(found.FoundAs, found.Name)
-	if err := o.observeDetails(ctx, found); err != nil {
-		return err
-	}
 	o.Composed = append(o.Composed, found)
 	return nil
 }
@@ -251,20 +250,6 @@ func (o *observer) requestFor(ref dependency.Reference, resource schema.GroupVer
 	named.SetNamespace(ref.Namespace)
 	named.SetName(ref.Name)
 	return o.client.Request(named, resource)
-}
-
-// observeDetails reads the connection Secret of a resource, if it has one.
-func (o *observer) observeDetails(ctx context.Context, found *model.Observation) (err error) {
-	secret, ok := protection.ConnectionSecret(found.Object)
-	if !ok {
-		return nil
-	}
-	requirement := pipeline.SecretRequirement(dependency.Connection, "", found.Name, secret)
-	o.Required = append(o.Required, requirement)
-	if found.ConnectionDetails, err = pipeline.ReadSecret(ctx, o.client.Host, requirement); err != nil {
-		return fmt.Errorf("cannot read the connection details of resource %q: %w", found.Name, err)
-	}
-	return nil
 }
 
 // observeConnection reads the connection details that a LegacyCluster XR has published. A failure

@@ -4,6 +4,7 @@
 package plan
 
 import (
+	"cmp"
 	"encoding/base64"
 	"errors"
 	"slices"
@@ -60,5 +61,26 @@ func (p *planner) warnings() (warnings []pipeline.Result) {
 	for _, note := range p.Desired.Pipeline.Withheld {
 		warnings = append(warnings, pipeline.Warningf(commonv1.ReasonInputsIncomplete, "%s", note))
 	}
+	for _, o := range p.Observed.Composed {
+		if o.DetailsWithheld != "" {
+			warnings = append(warnings, pipeline.Warningf(commonv1.ReasonInputsIncomplete, "%s", o.DetailsWithheld))
+		}
+	}
 	return warnings
+}
+
+// holdForWithheldDetails holds all deletions while the pipeline lacks the connection details of a resource that stays. An undesired
+// resource does not count, because its removal is a remedy. Neither does a teardown, which would wait without end.
+func (p *planner) holdForWithheldDetails(candidates []model.Candidate) {
+	if len(candidates) == 0 || p.Job.XR.IsDeleting() {
+		return
+	}
+	staying := p.staying()
+	withheld := slices.IndexFunc(staying, func(o *model.Observation) bool { return o.DetailsWithheld != "" })
+	if withheld < 0 {
+		return
+	}
+	for i := range candidates {
+		candidates[i].Incomplete = cmp.Or(candidates[i].Incomplete, staying[withheld].DetailsWithheld)
+	}
 }
