@@ -6,6 +6,7 @@ package xr
 import (
 	"fmt"
 	"regexp"
+	"strings"
 )
 
 // RefusalPrefix starts the Synced message of an XR that refuses to change a part of the address of
@@ -28,12 +29,19 @@ func RivalPrefix(resourceName, kind string) string {
 
 var rivalPrefix = regexp.MustCompile(`^resource ("(?:[^"\\]|\\.)*"): another \w+ outside this XR already manages`)
 
+// ConfinedRefusal follows a refusal that does not stop the whole XR, and precedes a namespace.
+const ConfinedRefusal = "until then, the XR applies nothing in namespace"
+
 // RefusalForClaim explains the first refusal in an XR's Synced message, or returns "" if there is
 // none. It leaves out the addresses, which a tenant may not be allowed to read.
 func RefusalForClaim(message string) string {
+	effect := "The XR applies and deletes nothing"
+	if strings.Contains(message, ConfinedRefusal) {
+		effect = "The XR does not apply all of its resources"
+	}
 	if match := rivalPrefix.FindStringSubmatch(message); match != nil {
-		return fmt.Sprintf("The XR applies and deletes nothing, because the external name of its resource %s is already in use. "+
-			"Choose another name, or ask an administrator.", match[1])
+		return fmt.Sprintf("%s, because the external name of its resource %s is already in use. "+
+			"Choose another name, or ask an administrator.", effect, match[1])
 	}
 	match := refusalPrefix.FindStringSubmatch(message)
 	if match == nil {
@@ -43,6 +51,6 @@ func RefusalForClaim(message string) string {
 	if match[3] == "" {
 		subject = fmt.Sprintf("the resource %s, which would leave the former external resource in force", match[1])
 	}
-	return fmt.Sprintf("The XR applies and deletes nothing, because it cannot change the %s of %s. "+
-		"Revert the change, or ask an administrator to confirm it.", match[2], subject)
+	return fmt.Sprintf("%s, because it cannot change the %s of %s. "+
+		"Revert the change, or ask an administrator to confirm it.", effect, match[2], subject)
 }

@@ -52,9 +52,9 @@ func Plan(ctx context.Context, c *cluster.Client, limiter *Limiter, v *model.Val
 		}
 	}
 	e.results.Complete = true
-	var errs []error
+	errs := []error{v.Plan.Refusals.Err()}
 	for _, res := range e.results.Resources {
-		if res.Err != nil {
+		if res.Err != nil && !errors.Is(res.Err, model.ErrBlocked) {
 			errs = append(errs, fmt.Errorf("resource %q: %w", res.Name, res.Err))
 		}
 	}

@@ -32,6 +32,23 @@ func Refuse(refusals []error) error {
 	return fmt.Errorf("%w; %w", joined, ErrRefused)
 }
 
+// Confine returns the error that stops the XR, or nil if all refusals are confined to namespaces. A cluster-scoped XR can serve
+// many teams, so its other namespaces must still get their rotations and revocations.
+func Confine(x xr.XR, refusals ...model.Refusal) error {
+	var errs []error
+	needsEdit := false
+	for _, r := range refusals {
+		if x.GetNamespace() != "" || r.Object.Namespace == "" {
+			errs = append(errs, r.Err)
+			needsEdit = needsEdit || r.NeedsEdit
+		}
+	}
+	if needsEdit {
+		return Refuse(errs)
+	}
+	return errors.Join(errs...)
+}
+
 // Refusal describes the refused changes of one resource. Its message is redacted.
 func Refusal(v *model.Values, res *model.Resource, class protection.Class, changes []Change) error {
 	public := publicTexts(v)

@@ -25,27 +25,28 @@ type Match struct {
 	model.References
 	// Dependencies lists the composed resources whose changes affect the XR.
 	Dependencies []dependency.Reference
+	// Unmatched lists the composed resources that cannot be matched to the desired state, which could therefore duplicate them.
+	Unmatched []model.Refusal
 }
 
-// MatchOf compares the draft with the latest observed state. It fails if a composed resource cannot be
-// matched to the desired state, because applying the draft could duplicate that resource.
-func MatchOf(d *model.Draft, state model.State) (*Match, error) {
+// MatchOf compares the draft with the latest observed state.
+func MatchOf(d *model.Draft, state model.State) *Match {
 	latest := *d
 	latest.State = &state
 	r := &renderer{Draft: &latest}
 	return r.match()
 }
 
-func (d *renderer) match() (*Match, error) {
+func (d *renderer) match() *Match {
 	desired := d.desiredIdentities()
-	for _, ref := range d.State.Nameless {
-		if !desired[model.IdentityOf(ref)] {
-			return nil, fmt.Errorf("cannot match %s to a desired resource: restore its annotation %s", ref, v1.AnnotationCompositionResourceName)
-		}
-	}
-
 	awaiting := d.awaitingAdoption()
 	m := &Match{Apply: d.Resources, GeneratedNames: d.generatedNames(awaiting), RestoreAfter: d.nestedKindsWithNames()}
+	for _, ref := range d.State.Nameless {
+		if !desired[model.IdentityOf(ref)] {
+			err := fmt.Errorf("cannot match %s to a desired resource: restore its annotation %s", ref, v1.AnnotationCompositionResourceName)
+			m.Unmatched = append(m.Unmatched, model.Refusal{Object: ref, Err: err})
+		}
+	}
 	var present []dependency.Reference // objects that exist or are about to be created
 	for _, res := range d.Resources {
 		m.Dependencies = append(m.Dependencies, res.Ref)
@@ -73,7 +74,7 @@ func (d *renderer) match() (*Match, error) {
 	retained := slices.Collect(maps.Values(awaiting))
 	m.Dependencies = append(m.Dependencies, retained...)
 	m.Refs = d.references(slices.Concat(present, d.unwatchedRefs(), retained))
-	return m, nil
+	return m
 }
 
 // obsoleteUnproven returns the unproven objects to delete. There are none unless everything is

@@ -119,8 +119,7 @@ func TestMatchOfTwoStepPipeline(t *testing.T) {
 	draft, err := Render(state, out)
 	must(t, err)
 	must(t, Finish(draft))
-	match, err := MatchOf(draft, *state)
-	must(t, err)
+	match := MatchOf(draft, *state)
 
 	if len(match.Apply) != 1 || len(out.Requirements) != 2 {
 		t.Fatalf("got %d resources and %d requirements, want 1 and 2", len(match.Apply), len(out.Requirements))

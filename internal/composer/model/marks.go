@@ -59,6 +59,8 @@ type Marks struct {
 // A Takeover is a kept Secret that an XR starts to use.
 type Takeover struct {
 	Secret *Observation
+	// User is the resource that names the Secret, or the Secret itself if the XR publishes it.
+	User dependency.Reference
 	// Copy is nil unless the XR may overwrite data of which no copy exists.
 	Copy *unstructured.Unstructured
 	// Approved is true if the Secret is another team's, and an administrator has given it to the XR.

@@ -38,6 +38,8 @@ type Observed struct {
 	Related  []dependency.Reference
 	// CacheStale is true if an informer lacks one of the XR's earlier writes.
 	CacheStale bool
+	// Refusals has the objects that the XR references or desires, and may not have. The pipeline does not receive such a referenced one.
+	Refusals Refusals
 
 	// The remaining fields are read after the pipeline has run.
 

@@ -32,6 +32,8 @@ type Plan struct {
 
 	// Deletions is the decision on the undesired objects. It is nil until the plan has writes.
 	Deletions *Deletions
+	// Refusals block some of the resources in Apply.
+	Refusals Refusals
 
 	// The writes, in their order.
 
@@ -71,7 +73,7 @@ func (p *Plan) IsFinal() bool { return p.Deletions != nil }
 // Applied returns the resources for which a request may be sent, including the connection Secret.
 func (p *Plan) Applied() []*Resource {
 	return slices.DeleteFunc(append(slices.Clone(p.Apply), p.Secret), func(res *Resource) bool {
-		return res == nil || res.Err != nil || res.Conflict != nil || res.SameAs != nil || res.IsMisplaced()
+		return res == nil || res.Err != nil || res.Conflict != nil || res.SameAs != nil || res.IsMisplaced() || p.Refusals.Block(res.Ref.Namespace)
 	})
 }
 

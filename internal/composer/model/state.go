@@ -89,7 +89,7 @@ type Observation struct {
 func (s *State) ResourceRefs() []dependency.Reference {
 	var out []dependency.Reference
 	for _, ref := range s.XR.ResourceRefs() {
-		reference := s.referenceTo(ref)
+		reference := s.Resolve(ref)
 		// An apiVersion that can't be parsed leaves no version.
 		if reference.GVK.Version != "" && reference.GVK.Kind != "" && reference.Name != "" {
 			out = append(out, reference)
@@ -98,7 +98,8 @@ func (s *State) ResourceRefs() []dependency.Reference {
 	return out
 }
 
-func (s *State) referenceTo(ref xr.Ref) dependency.Reference {
+// Resolve returns the object that an entry of the XR's resourceRefs names.
+func (s *State) Resolve(ref xr.Ref) dependency.Reference {
 	namespace := ref.Namespace
 	if s.Scope == v1.ScopeNamespaced {
 		namespace = s.XR.GetNamespace()

@@ -17,6 +17,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -29,6 +30,10 @@ import (
 func Resources(ctx context.Context, c *cluster.Client, job *model.Job, rediscovered []model.Rediscovery) (model.Observed, error) {
 	o := newObserver(c, job, model.Observed{State: job.State(), Rediscovered: rediscovered})
 	err := o.observeAll(ctx)
+	// A restored XR waits for its approval as a whole, because its pipeline would replace the values that it does not receive.
+	if len(o.Refusals) > 0 && (!o.HasComposed() || job.Mode == model.Crossplane) {
+		err = o.Refusals[0].Err
+	}
 	if err == nil {
 		err = o.observeDetails(ctx)
 	}
@@ -69,6 +74,17 @@ func newObserver(c *cluster.Client, job *model.Job, known model.Observed) *obser
 func (o *observer) result() model.Observed {
 	o.Related = append(o.Related, o.related...)
 	return o.Observed
+}
+
+// refuse returns the error that stops the XR, or records the refusal if that is confined to a namespace.
+func (o *observer) refuse(refusal model.Refusal) error {
+	if err := guard.Confine(o.XR, refusal); err != nil {
+		return err
+	}
+	if !o.Refusals.Has(refusal.Object) {
+		o.Refusals = append(o.Refusals, refusal)
+	}
+	return nil
 }
 
 func (o *observer) observeAll(ctx context.Context) error {
@@ -183,11 +199,13 @@ func (o *observer) addFound(found *model.Observation) {
 // add adds an object to the state that functions receive, if it is the XR's.
 func (o *observer) add(ctx context.Context, found *model.Observation) error {
 	existing := o.client.Existing(&o.State, found.Ref, found.Resource, found.Object)
-	if err := existing.CheckProof("remove it from resourceRefs"); err != nil || o.IsForeign(found.Object) {
-		if o.XR.IsDeleting() {
-			return nil // A deleting XR adopts nothing, so the object must not block it.
-		}
-		return err
+	switch err := existing.CheckProof("remove it from resourceRefs"); {
+	case err != nil && o.XR.IsDeleting():
+		return nil // A deleting XR adopts nothing, so the object must not block it.
+	case err != nil:
+		return o.refuse(model.Refusal{Object: found.Ref, Err: err})
+	case o.IsForeign(found.Object):
+		return nil
 	}
 	if found.Name == "" {
 		if o.Controls(found.Object) {

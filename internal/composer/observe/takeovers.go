@@ -5,7 +5,6 @@ package observe
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,7 +38,7 @@ func secretUses(obj *unstructured.Unstructured) (uses []secretUse) {
 	return uses
 }
 
-// observeTakeovers sets Takeovers. It stops the XR before a resource starts to use another team's kept Secret.
+// observeTakeovers sets Takeovers. It refuses a resource that would start to use another team's kept Secret.
 func (o *observer) observeTakeovers(ctx context.Context) error {
 	observed := o.ByIdentity()
 	for _, res := range o.desired {
@@ -54,15 +53,57 @@ func (o *observer) observeTakeovers(ctx context.Context) error {
 			if !isNew && (!use.writes || use.declares) || res.Err != nil || use.name.Namespace == "" {
 				continue
 			}
-			if err := o.observeTakeover(ctx, use, existing, isNew); err != nil {
-				return fmt.Errorf("resource %q: %w", res.Name, err)
+			takeover, err := o.readTakeover(ctx, use, existing, isNew)
+			if err != nil {
+				return ofResource(res, err)
+			}
+			if err := o.addTakeover(takeover, res, existing); err != nil {
+				return err
 			}
 		}
 	}
-	if own := o.ConnectionSecret.Object; own != nil && own.GetAnnotations()[v1.AnnotationDetached] != "" {
-		return o.observeTakeover(ctx, secretUse{name: client.ObjectKeyFromObject(own), writes: true, declares: true}, nil, true)
+	return o.observeOwnTakeover(ctx)
+}
+
+// addTakeover adds or refuses the resource's takeover, which may be nil. existing is nil if the resource has yet to be created.
+func (o *observer) addTakeover(takeover *model.Takeover, res *model.Resource, existing *model.Observation) error {
+	if takeover == nil {
+		return nil
 	}
-	return nil
+	unapproved := ofResource(res, o.checkApproval(takeover))
+	switch {
+	case unapproved == nil:
+		takeover.User = res.Ref
+		o.Takeovers = append(o.Takeovers, *takeover)
+		return nil
+	case existing != nil && protection.OwnsSecret(existing.Object, takeover.Secret.Object):
+		return unapproved // The pipeline may have received the password, and could pass it on to any namespace.
+	case res.Ref.Namespace == "":
+		return o.refuse(model.Refusal{Object: takeover.Secret.Ref, Err: unapproved})
+	}
+	return o.refuse(model.Refusal{Object: res.Ref, Err: unapproved})
+}
+
+// observeOwnTakeover adds the XR's own connection Secret. A refusal stops the whole XR, whose pipeline has received that Secret.
+func (o *observer) observeOwnTakeover(ctx context.Context) error {
+	own := o.ConnectionSecret.Object
+	if own == nil || own.GetAnnotations()[v1.AnnotationDetached] == "" {
+		return nil
+	}
+	takeover, err := o.readTakeover(ctx, secretUse{name: client.ObjectKeyFromObject(own), writes: true, declares: true}, nil, true)
+	if takeover == nil {
+		return err
+	}
+	takeover.User = takeover.Secret.Ref
+	o.Takeovers = append(o.Takeovers, *takeover)
+	return o.checkApproval(takeover)
+}
+
+func (o *observer) checkApproval(takeover *model.Takeover) error {
+	if !takeover.Approved {
+		return nil
+	}
+	return o.Restore.Require(takeover.Secret.Ref.String()+", which has the password of an orphaned external resource and was kept for another team,", "use another name")
 }
 
 // isEstablished reports whether the object is the XR's already, or was in the backup from which the XR is restored.
@@ -70,18 +111,18 @@ func (o *observer) isEstablished(existing *model.Observation) bool {
 	return o.Controls(existing.Object) || existing.FoundAs == "" && existing.Object.GetAnnotations()[v1.AnnotationDetached] == ""
 }
 
-// observeTakeover adds a Secret if it is kept. user is nil if the resource has yet to be created.
-func (o *observer) observeTakeover(ctx context.Context, use secretUse, user *model.Observation, isNew bool) error {
+// readTakeover returns nil unless the Secret is kept. The caller must check the approval. user is nil if the resource has yet to be created.
+func (o *observer) readTakeover(ctx context.Context, use secretUse, user *model.Observation, isNew bool) (*model.Takeover, error) {
 	secret, err := o.readSecret(ctx, use.name, isNew && !use.mayBeAValue && !o.job.IsPreview(), false)
 	if secret == nil || !protection.IsKept(secret.Object) {
-		return err
+		return nil, err
 	}
 	isControlled := metav1.GetControllerOfNoCopy(secret.Object) != nil
 	if o.Controls(secret.Object) || use.declares && isControlled {
-		return nil // The XR has the Secret already, or cannot take it.
+		return nil, nil // The XR has the Secret already, or cannot take it.
 	}
 	team, newTeam := secret.Object.GetLabels()[v1.LabelClaimNamespace], xr.TeamOf(o.XR.Unstructured)
-	takeover := model.Takeover{Secret: secret}
+	takeover := &model.Takeover{Secret: secret}
 	owns := user != nil && protection.OwnsSecret(user.Object, secret.Object)
 	switch {
 	case owns:
@@ -89,14 +130,13 @@ func (o *observer) observeTakeover(ctx context.Context, use secretUse, user *mod
 	case isNew && (guard.Existing{State: &o.State, Object: secret.Object}).NeedsApproval(use.writes):
 		owners, err := o.readOwners(ctx, secret.Object)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		// A team may share a Secret on purpose, until its owners are being deleted.
 		takeover.Approved = use.writes || !slices.ContainsFunc(owners, func(owner *model.Observation) bool { return !owner.IsTerminating() })
 	}
 	if takeover.Approved {
 		team = newTeam
-		err = o.Restore.Require(secret.Ref.String()+", which has the password of an orphaned external resource and was kept for another team,", "use another name")
 	}
 	overwrites := use.writes && !owns && (isNew || isControlled)
 	if overwrites && secret.Object.Object["data"] != nil && !o.job.IsPreview() {
@@ -105,6 +145,5 @@ func (o *observer) observeTakeover(ctx context.Context, use secretUse, user *mod
 			takeover.Copy = saved
 		}
 	}
-	o.Takeovers = append(o.Takeovers, takeover)
-	return err
+	return takeover, nil
 }

@@ -17,7 +17,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
-	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
@@ -40,7 +39,7 @@ func Targets(ctx context.Context, c *cluster.Client, job *model.Job, known model
 	}
 	for _, res := range o.desired {
 		if err := o.observeDesired(ctx, res); err != nil {
-			return o.result(), fmt.Errorf("resource %q: %w", res.Name, err)
+			return o.result(), err
 		}
 	}
 	if err := o.budgetErr(); err != nil {
@@ -211,7 +210,7 @@ func (o *observer) observeIfProven(ctx context.Context, found *model.Observation
 // adoption, or it would generate its passwords again. Any other object with that name is adoptable.
 func (o *observer) observeDesired(ctx context.Context, res *model.Resource) error {
 	if res.Err != nil {
-		return o.checkUnwatched(res)
+		return ofResource(res, o.checkUnwatched(res))
 	}
 	// An impostor may have chosen the name, and the next attempt would trust a rediscovered object.
 	if o.ObservedAt(res.Ref) != nil || res.Impostor != nil {
@@ -224,28 +223,38 @@ func (o *observer) observeDesired(ctx context.Context, res *model.Resource) erro
 	}
 	existing := o.client.Existing(&o.State, res.Ref, objects.Resource(), object)
 	if err := existing.CheckProof("use another name"); err != nil {
-		return err
+		return o.refuse(model.Refusal{Object: res.Ref, Err: ofResource(res, err)})
 	}
-	if err := o.checkOffer(ctx, existing); err != nil {
-		return err
+	if unoffered := existing.CheckOffer(); unoffered != nil && o.job.ForbidAdoption {
+		isOwn, err := o.controlsNamespace(ctx, res.Ref.Namespace)
+		if err != nil {
+			return ofResource(res, err)
+		}
+		if !isOwn {
+			return o.refuse(model.Refusal{Object: res.Ref, Err: ofResource(res, unoffered)})
+		}
 	}
 	o.Adoptable[model.IdentityOf(res.Ref)] = object
 	if object.GetAnnotations()[v1.AnnotationCompositionResourceName] == "" {
 		return nil
 	}
-	return o.rediscover(ctx, res.Ref, res.Name)
+	return ofResource(res, o.rediscover(ctx, res.Ref, res.Name))
 }
 
-// checkOffer stops the XR unless it may adopt the object, because its other resources, such as a login, would use
-// that object. What is in the XR's own Namespace, such as the default ServiceAccount, goes with the XR anyway.
-func (o *observer) checkOffer(ctx context.Context, existing guard.Existing) error {
-	refusal := existing.CheckOffer()
-	if !o.job.ForbidAdoption || refusal == nil {
+// ofResource adds the resource's name to an error, which may be nil.
+func ofResource(res *model.Resource, err error) error {
+	if err == nil {
 		return nil
 	}
-	namespace := dependency.Reference{GVK: corev1.SchemeGroupVersion.WithKind("Namespace"), Name: existing.Ref.Namespace}
+	return fmt.Errorf("resource %q: %w", res.Name, err)
+}
+
+// controlsNamespace reports whether the XR, or an XR above it, controls the Namespace. What is in there, such as the default
+// ServiceAccount, needs no offer, because it goes with the XR anyway.
+func (o *observer) controlsNamespace(ctx context.Context, name string) (bool, error) {
+	namespace := dependency.Reference{GVK: corev1.SchemeGroupVersion.WithKind("Namespace"), Name: name}
 	if own := o.ObservedAt(namespace); own != nil && o.Controls(own) {
-		return nil
+		return true, nil
 	}
 	s := &surveyor{client: o.client, job: o.job}
 	ancestors := s.ancestors(ctx)
@@ -254,11 +263,15 @@ func (o *observer) checkOffer(ctx context.Context, existing guard.Existing) erro
 		if !slices.ContainsFunc(model.StoredRefs(ancestor.Object), func(r dependency.Reference) bool { return model.IdentityOf(r) == model.IdentityOf(namespace) }) {
 			continue
 		}
-		if found, err := o.read(ctx, namespace); err != nil || found != nil && metav1.IsControlledBy(found.Object, ancestor.Object) {
-			return err
+		found, err := o.read(ctx, namespace)
+		if err != nil {
+			return false, err
+		}
+		if found != nil && metav1.IsControlledBy(found.Object, ancestor.Object) {
+			return true, nil
 		}
 	}
-	return cmp.Or(ancestors.Err, refusal)
+	return false, ancestors.Err
 }
 
 // checkUnwatched fails if the XR has lost its references, because the resource's kind may then have objects that

@@ -12,7 +12,7 @@ import (
 
 // addresses is the decision on the addresses of the XR's managed resources.
 type addresses struct {
-	refusals []error
+	refusals []model.Refusal
 	warnings []pipeline.Result
 }
 
@@ -34,7 +34,8 @@ func (p *planner) checkAddresses(updates []model.Overwrite) (a addresses) {
 			a.warnings = append(a.warnings, pipeline.Warningf(identity.ReasonRenameIgnored,
 				"resource %q: the teardown skips the update of %s, which would change its %s", u.Name, u.Ref, verdict.Refused[0].Name))
 		default:
-			a.refusals = append(a.refusals, guard.Refusal(p.Values, u.Resource, class, verdict.Refused))
+			err := guard.Refusal(p.Values, u.Resource, class, verdict.Refused)
+			a.refusals = append(a.refusals, model.Refusal{Object: u.Ref, Err: err, NeedsEdit: true})
 		}
 	}
 	return a

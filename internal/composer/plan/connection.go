@@ -34,6 +34,9 @@ func (p *planner) connectionSecret() *model.Resource {
 		secret.Err = errors.New("spec.writeConnectionSecretToRef has no namespace: set one, or set writeConnectionSecretsToNamespace in the Composition")
 		return secret
 	}
+	if p.refusals.Block(name.Namespace) {
+		return nil
+	}
 	data := map[string]any{}
 	keys := p.Job.XRD.Spec.ConnectionSecretKeys
 	for key, value := range p.Desired.Pipeline.Desired.GetComposite().GetConnectionDetails() {

@@ -152,6 +152,9 @@ func (m *marker) stays(o *model.Observation) bool {
 // takeovers saves the kept Secrets that the applies may overwrite, and gives the approved ones to the XR's team.
 func (p *planner) takeovers() (steps []model.Step) {
 	for _, t := range p.Observed.Takeovers {
+		if p.refusals.Block(t.User.Namespace) {
+			continue
+		}
 		step := model.Step{Object: t.Secret, Failure: "cannot take over " + t.Secret.Ref.String() + ", which has the password of an orphaned external resource"}
 		if t.Copy != nil {
 			step.Writes = append(step.Writes, model.Write{Op: model.Copy, Object: t.Secret, Desired: t.Copy})

@@ -15,7 +15,8 @@ import (
 )
 
 // checkNamespaces stops the XR if it would write a resource outside the namespace that the pipeline
-// desires, or from an object that a tenant may have forged. A teardown must go on, so it only skips that apply.
+// desires, or from an object that a tenant may have forged. No namespace confines that, because the object may have shaped
+// all of the pipeline's output. A teardown must go on, so it only skips that apply.
 func (p *planner) checkNamespaces() (warnings []pipeline.Result, _ error) {
 	var refusals []error
 	for _, res := range p.Apply {

@@ -10,6 +10,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -44,18 +45,20 @@ type planner struct {
 	surroundings *model.Surroundings
 	wait         waiting
 	secrets      secretFacts
+	refusals     model.Refusals
 	// replaced has the cause of the hold of each object whose successor cannot be created yet.
 	replaced map[types.UID]string
 }
 
 // Make returns the plan of an XR whose pipeline has completed. It fails if applying the desired state could
-// duplicate a resource, exceed a limit, write to the wrong namespace, or change an address that must stay.
+// duplicate a resource, exceed a limit, write to the wrong namespace, or change an address that must stay, unless
+// guard.Confine limits the refusal to a namespace.
 //
 // A plan with Needs or Irreversible has no writes. The caller must supply the Surroundings or the
 // Verification, and call Make again.
 func Make(in Input) (model.Plan, error) {
-	match, err := identity.MatchOf(in.Desired.Draft, in.Observed.State)
-	if err != nil {
+	match := identity.MatchOf(in.Desired.Draft, in.Observed.State)
+	if err := guard.Confine(in.Job.XR, match.Unmatched...); err != nil {
 		return model.Plan{Memory: in.Memory}, err
 	}
 	if limit := in.Job.MaxResources; limit > 0 && len(match.Refs) > limit { // The observe stage would reject the references.
@@ -68,9 +71,11 @@ func Make(in Input) (model.Plan, error) {
 	}
 	updates := p.overwrites()
 	checked := p.checkAddresses(updates)
-	if err := guard.Refuse(checked.refusals); err != nil {
+	if err := guard.Confine(in.Job.XR, checked.refusals...); err != nil {
 		return model.Plan{Memory: in.Memory}, err
 	}
+	p.refusals = slices.Concat(checked.refusals, in.Observed.Refusals, match.Unmatched)
+	updates = slices.DeleteFunc(updates, func(u model.Overwrite) bool { return p.refusals.Block(u.Ref.Namespace) })
 	undesired := p.undesired()
 	destructive := p.mayBeDestructive(updates)
 	moves := p.secretMoves()
@@ -93,6 +98,7 @@ func Make(in Input) (model.Plan, error) {
 	plan := model.Plan{
 		Memory:          p.Memory,
 		Deletions:       deletions,
+		Refusals:        p.refusals,
 		Takeovers:       p.takeovers(),
 		Removals:        removals,
 		References:      p.references(omissions),
@@ -171,6 +177,9 @@ func (p *planner) desiredAs(o *model.Observation) *model.Resource {
 
 // references also records the names of the objects that a hold keeps, for a backup and restore.
 func (p *planner) references(omissions []omission) model.References {
+	if len(p.refusals) > 0 {
+		p.Refs = p.refsDespiteRefusals()
+	}
 	if p.Job.IsPreview() {
 		return p.References
 	}
@@ -182,6 +191,32 @@ func (p *planner) references(omissions []omission) model.References {
 		}
 	}
 	return p.References
+}
+
+// refsDespiteRefusals returns the planned references without new ones to blocked resources, because the next reconcile would trust
+// the objects that have their names. It keeps the stored references to the refused objects, which may be the XR's.
+func (p *planner) refsDespiteRefusals() []xr.Ref {
+	// known has the objects that the XR references or controls.
+	known := sets.New[model.Identity]()
+	for _, o := range p.Observed.Composed {
+		if p.Observed.Controls(o.Object) {
+			known.Insert(model.IdentityOf(o.Ref))
+		}
+	}
+	refs := map[model.Identity]xr.Ref{}
+	for _, ref := range p.Job.XR.ResourceRefs() {
+		object := p.Observed.Resolve(ref)
+		known.Insert(model.IdentityOf(object))
+		if p.refusals.Has(object) {
+			refs[model.IdentityOf(object)] = ref
+		}
+	}
+	for _, ref := range p.Refs {
+		if id := model.IdentityOf(p.Observed.Resolve(ref)); known.Has(id) || !p.refusals.Block(ref.Namespace) {
+			refs[id] = ref
+		}
+	}
+	return xr.SortedRefs(slices.AppendSeq([]xr.Ref{}, maps.Values(refs)))
 }
 
 // dependencies leaves out the kinds that are neither served nor desired. The XR may keep such a reference after

@@ -95,7 +95,7 @@ func (w *writer) stalledReason(synced commonv1.Condition, isReady bool) string {
 	switch {
 	case w.Unreadable, errors.As(w.Failure, new(*readlimit.Error)):
 		return commonv1.ReasonLimitExceeded
-	case needsEdit(w.Failure) && !isCreating:
+	case (needsEdit(w.Failure) || w.Plan.Refusals.NeedEdit()) && !isCreating:
 		return commonv1.ReasonFatalResult
 	case slices.ContainsFunc(w.Results.Resources, func(r model.Applied) bool { return r.Object != nil && apierrors.IsInvalid(r.Err) }):
 		return commonv1.ReasonInvalidUpdate

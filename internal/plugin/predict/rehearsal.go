@@ -392,7 +392,7 @@ func withoutBookkeeping(obj *unstructured.Unstructured) map[string]any {
 // does not cause it. The XR's changes still count, and so does a refusal, which also stops the
 // resources that Crossplane applies.
 func (b *rehearsalSandbox) excuseInherited(r *XRDiff, err error) {
-	if b.Stored == nil || errors.Is(err, guard.ErrRefused) {
+	if b.Stored == nil || errors.Is(err, guard.ErrRefused) || len(b.values.Plan.Refusals) > 0 {
 		return
 	}
 	if message, fails := storedFailure(b.Stored); fails {
