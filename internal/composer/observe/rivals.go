@@ -30,8 +30,7 @@ type rival struct {
 	protection.Manager
 }
 
-// checkRivals stops an XR that would start to manage an external resource that has a rival, if either is protected.
-// It stops all of the XR, because its logins and policies would apply to that resource too.
+// checkRivals refuses each resource that would start to manage an external resource that has a rival, if either is protected.
 func (o *observer) checkRivals(ctx context.Context) error {
 	if o.job.IsPreview() {
 		return nil // The index lacks the changes that the preview predicts for other XRs.
@@ -45,19 +44,27 @@ func (o *observer) checkRivals(ctx context.Context) error {
 		res := resources[i]
 		own := o.contenderFor(res, starts[i])
 		found, err := search.findOwner(ctx, own, earlier)
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case found.Address == nil, search.isManagedInside(ctx, own):
-			continue
-		case found.Presumed:
-			return fmt.Errorf("resource %q: %s has the name of a new %s outside this XR: waiting until its provider shows whether that is "+
-				"the external name. To go on now, use another name", res.Name, res.Ref, res.Ref.GVK.Kind)
 		}
-		return guard.Refuse([]error{fmt.Errorf("%s the external resource %q: use another external name, only observe it, or orphan and delete the other %s",
-			xr.RivalPrefix(res.Name, res.Ref.GVK.Kind), starts[i].Name().External, res.Ref.GVK.Kind)})
+		if found.Address == nil || search.isManagedInside(ctx, own) {
+			continue
+		}
+		if err := o.refuse(refusalBy(found, res)); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+func refusalBy(owner protection.Manager, res *model.Resource) model.Refusal {
+	kind := res.Ref.GVK.Kind
+	if owner.Presumed {
+		return model.Refusal{Object: res.Ref, Err: fmt.Errorf("resource %q: %s has the name of a new %s outside this XR: waiting until its provider shows "+
+			"whether that is the external name. To go on now, use another name", res.Name, res.Ref, kind)}
+	}
+	return model.Refusal{Object: res.Ref, NeedsEdit: true, Err: fmt.Errorf("%s the external resource %q: use another external name, only observe it, "+
+		"or orphan and delete the other %s", xr.RivalPrefix(res.Name, kind), owner.Name().External, kind)}
 }
 
 func (o *observer) contenderFor(res *model.Resource, start cluster.Reservation) contender {
