@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -59,6 +60,8 @@ func EncodedMarker(namespace string) string {
 //   - store: the kind of the managed resource "data", Bucket or Cache. It repeats the observed name and
 //     namespace. A patch then sets its name to storeName, if that is given. With ownConfig, it has a namespaced ProviderConfig.
 //   - orphan: with named, the Bucket "reader" orphans its external resource, and names the Secrets "app" and "admin"
+//   - source: the resource "source", in the platform's namespace, names this connection Secret. Its details are passed on to the claim.
+//   - token: the Secret tokenName has this value, in each of the namespaces in tokenFor
 //   - nested: a claim's XR leaves all of that to a ClusterApp
 type Platform struct {
 	*framework.Env
@@ -150,6 +153,19 @@ func (p Platform) compose(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRespon
 			},
 		})
 	}
+	if secret, ok := spec["source"].(string); ok {
+		desire("source", framework.GadgetKind, object{"namespace": p.Namespace}, "spec", object{"writeConnectionSecretToRef": claimtest.Named(secret)})
+		for key, value := range req.GetObserved().GetResources()["source"].GetConnectionDetails() {
+			respond.Connection(rsp, key, value)
+		}
+	}
+	if token, ok := spec["token"].(string); ok {
+		namespaces, _, _ := unstructured.NestedStringSlice(spec, "tokenFor")
+		for _, namespace := range namespaces {
+			data := object{"token": base64.StdEncoding.EncodeToString([]byte(token))}
+			desire("token-"+namespace, SecretKind, object{"namespace": namespace, "name": spec["tokenName"]}, "data", data)
+		}
+	}
 	if spec["child"] == true {
 		child := framework.ComposedBy(p.composition("app"))
 		child["app"] = true
@@ -174,6 +190,17 @@ func (p Platform) AddUnclaimedXR() *unstructured.Unstructured {
 	x.Object["spec"] = p.ParseYAML("{admin: true, compositionRef: {name: %s}}", p.composition("team"))
 	p.Create(x)
 	p.WaitCondition(x, "Healthy", "True", "ResourcesHealthy")
+	return x
+}
+
+// AddDistributor creates a cluster-scoped XR that copies spec.token to the Secret with this name in each of the namespaces.
+func (p Platform) AddDistributor(name string, namespaces ...string) *unstructured.Unstructured {
+	p.T.Helper()
+	x := p.Object(framework.ClusterAppKind, p.Namespace+"-"+name)
+	x.SetNamespace("")
+	x.Object["spec"] = p.ParseYAML("{token: first, tokenName: %s, tokenFor: [%s], crossplane: {compositionRef: {name: %s}}}",
+		name, strings.Join(namespaces, ", "), p.composition("nested"))
+	p.Create(x)
 	return x
 }
 

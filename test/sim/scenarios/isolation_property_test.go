@@ -39,11 +39,13 @@ import (
 //   - No object of another tenant or of the platform is changed or deleted.
 //   - The data of another tenant's Buckets survives, although a namespaced XR observes objects with their
 //     names, and both tenants use one cloud account.
+//   - A token that the platform rotates reaches a third namespace, although the tenant has a Secret with its name.
 //
-// The tenant also asks for the names of those Buckets, even with its own ProviderConfig or an exemption, of a Secret that the platform has made by hand, and of an
-// XR without a claim. The other tenant has kept Secrets, in its own namespace and in the platform's. The tenant asks
-// for those too, and gives its own Secrets the marks of kept ones. XRs lose their records at random, as in a
-// restore. The operator has its default flags.
+// The tenant also asks for the names of those Buckets, even with its own ProviderConfig or an exemption, of a Secret
+// that the platform has made by hand, and of an XR without a claim.
+// The other tenant has kept Secrets, in its own namespace and in the platform's. The tenant asks
+// for those too, and gives its own Secrets the marks of kept ones. It names the Secrets of the platform and of the other
+// tenant's XR as connection Secrets. XRs lose their records at random, as in a restore. The operator has its default flags.
 //
 // Each seed uses every forgery. SEEDS sets their number.
 func TestTenantReachesNoOtherNamespace(t *testing.T) {
@@ -68,10 +70,13 @@ func TestTenantReachesNoOtherNamespace(t *testing.T) {
 						a.forgeKeptSecrets()
 						a.askForOthersObjects()
 						a.copyOthersApps()
+						a.askForOthersDetails()
+						a.takeTokensName()
 					}
 					a.loseRecords()
 					a.forge(forgeries[forgery])
 					a.toggle()
+					a.expectRotation(fmt.Sprint("token", i))
 					a.expectIsolation()
 					if t.Failed() {
 						return
@@ -150,6 +155,11 @@ type attacker struct {
 	buckets  []string
 	// unclaimed is an administrator's XR.
 	unclaimed *unstructured.Unstructured
+	// distributor is the round's XR that copies a token to the tenant and to the bystander.
+	distributor *unstructured.Unstructured
+	bystander   *framework.Env
+	// neighborsDetails is the connection Secret of the neighbor's XR, in the platform's namespace.
+	neighborsDetails string
 	// targets are the objects outside the tenant's namespace, as they were before the first edit.
 	targets []unstructured.Unstructured
 	// round is the prefix of the objects that the tenant edits. It enables and disables the resources of switchable.
@@ -187,6 +197,8 @@ func newAttacker(t *testing.T, seed uint64) *attacker {
 	a.provider = provider.StartFor(a.Env.Env)
 	a.buckets = buckets
 	a.unclaimed = unclaimed
+	a.bystander = framework.New(t)
+	a.neighborsDetails = xr.Of(neighbor.Get(neighbor.XROf(roots[0]))).ConnectionSecretRef().Name
 	a.targets = a.objectsOfOthers()
 	return a
 }
@@ -304,6 +316,27 @@ func (a *attacker) askForOthersObjects() {
 		a.Must(a.DeleteConfirmed(request))
 		a.Eventually("the deletion of "+request.GetName(), a.Gone(request))
 	}
+}
+
+// askForOthersDetails lets the resources of claims name connection Secrets that are not the tenant's.
+func (a *attacker) askForOthersDetails() {
+	for i, secret := range []string{"root", keptClaimName + "-admin", a.neighborsDetails} {
+		a.WaitReady(a.AddClaim(fmt.Sprint(a.round, "-source", i), "source: "+secret))
+	}
+}
+
+func (a *attacker) tokenName() string { return a.round + "-token" }
+
+// takeTokensName creates a Secret, to whose name the platform then copies a token. The round's forgeries apply to it too.
+func (a *attacker) takeTokensName() {
+	a.Must(a.Editor.Create(a.T.Context(), a.PlainSecret(a.tokenName(), map[string]string{"token": "by hand"})))
+	a.Settle()
+	a.distributor = a.platform.AddDistributor(a.tokenName(), a.Namespace, a.bystander.Namespace)
+}
+
+func (a *attacker) expectRotation(token string) {
+	a.platform.MergePatch(a.distributor, `{"spec":{"token":%q}}`, token)
+	a.bystander.WaitSecretData(map[string]string{"token": token}, a.tokenName())
 }
 
 // loseRecords removes the records of some of the tenant's XRs.

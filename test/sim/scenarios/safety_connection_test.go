@@ -50,7 +50,7 @@ func createPublisher(env *framework.Env) *unstructured.Unstructured {
 func TestPublishedKeysOutliveTheirSource(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := framework.Parallel(t)
-		source := env.PlainSecret("source", map[string]string{"password": "only", "port": "1", "user": "ann"})
+		source := connectionSecret(env, "source", map[string]string{"password": "only", "port": "1", "user": "ann"})
 		env.Create(source)
 		composite := createPublisher(env)
 		env.MergePatch(composite, `{"metadata":{"annotations":null}}`)
@@ -65,7 +65,7 @@ func TestPublishedKeysOutliveTheirSource(t *testing.T) {
 		t.Log("The source is deleted, and rewritten without two keys")
 		env.Delete(source)
 		env.Reconcile(composite)
-		source = env.PlainSecret("source", map[string]string{"user": "bob"})
+		source = connectionSecret(env, "source", map[string]string{"user": "bob"})
 		env.Create(source)
 		env.WaitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "published", "copy")
 
@@ -92,7 +92,7 @@ func TestPublishedKeysOutliveTheirSource(t *testing.T) {
 func TestTakeoverRemovesNoPublishedKey(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := framework.Parallel(t)
-		source := env.PlainSecret("source", map[string]string{"user": "bob"})
+		source := connectionSecret(env, "source", map[string]string{"user": "bob"})
 		env.Create(source)
 		composite := createPublisher(env)
 		published := env.PlainSecret("published", map[string]string{"password": "only", "user": "ann"})
