@@ -350,6 +350,18 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.checkStoredPolicyIsUsed()
 	c.checkOtherNamespaceIsRefused()
 	c.checkUnconfirmedPlaceIsListed()
+	c.checkWithheldDetailsAreListed()
+}
+
+func (c *rehearsalCluster) checkWithheldDetailsAreListed() {
+	c.t.Helper()
+	c.patch("database/users", `{"spec":{"resources":{"source":{"apiVersion":"shop.example.org/v1","kind":"XDatabase","metadata":{"name":"source"},
+		"spec":{"writeConnectionSecretToRef":{"namespace":"default","name":"login"}}}}}}`)
+	c.eventually("get", "xdatabase/source")
+	const warning = `Warning: the pipeline does not get the connection details of resource "source"`
+	if out := c.rehearse(cli.ExitFailure, ""); !strings.Contains(out, warning) {
+		c.t.Errorf("the output omits the XR whose details are withheld:\n%s", out)
+	}
 }
 
 func (c *rehearsalCluster) checkUnconfirmedPlaceIsListed() {
