@@ -297,10 +297,19 @@ func (w *writer) claimMissingCondition(ctx context.Context) *commonv1.Condition 
 	if reason == "" {
 		return nil
 	}
+	if !alreadyReported && !w.remains(ctx) { // A claim deletes its XR before it goes, which can happen during this reconcile.
+		return previous
+	}
 	c := commonv1.True(commonv1.TypeClaimMissing, reason)
 	c.Message = fmt.Sprintf("%s %q %s, so no claim updates or deletes this XR. Apply that claim with spec.resourceRef.name %q, or delete the XR.",
 		kind.Kind, key, claimProblems[reason], x.GetName())
 	return &c
+}
+
+// remains is true if the API server confirms that the XR is not being deleted.
+func (w *writer) remains(ctx context.Context) bool {
+	stored, err := w.client.XR.API.Get(ctx, w.client.XR.Latest.GetName(), metav1.GetOptions{})
+	return err == nil && stored.GetDeletionTimestamp() == nil
 }
 
 var claimProblems = map[string]string{

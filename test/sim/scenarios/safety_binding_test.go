@@ -6,14 +6,17 @@ package scenarios
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -134,5 +137,31 @@ func TestXRWithoutItsClaimIsReported(t *testing.T) {
 		env.WaitReady(env.Declare(framework.TeamKind, "alice", "$TEAM, resourceRef: {apiVersion: $GROUP/v1, kind: XTeam, name: %s}", xr.GetName()))
 		env.Eventually("the condition to be removed", env.Lacks(xr, "ClaimMissing"))
 		env.Expect(env.Intact(xr, xr.GetUID()))
+	})
+}
+
+func TestXRThatItsClaimHasDeletedReportsNoMissingClaim(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := holdtest.NewAccess(t, framework.XTeamKind)
+		called, claimIsGone := make(chan struct{}), make(chan struct{})
+		announce := sync.OnceFunc(func() { close(called) })
+		env.ServeFunction("slow", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			announce()
+			<-claimIsGone
+			return holdtest.Function(req)
+		})
+		claim := env.Start(map[string]any{})
+		x := env.Get(xrOf(env, claim))
+		framework.Update(env.Env, env.Composition, func(c *v1.Composition) {
+			c.Spec.Pipeline[0] = framework.Step(env.FunctionName("slow"), map[string]any{})
+		})
+		<-called
+		env.Delete(claim)
+		close(claimIsGone)
+		env.Eventually("the deletion of the XR", env.Gone(x))
+		env.Settle()
+		if notes := warningsAbout(env, x, "ClaimMissing"); len(notes) > 0 {
+			t.Errorf("the XR has the warnings %q", notes)
+		}
 	})
 }
