@@ -24,7 +24,7 @@ import (
 // An address selects an external resource. The pipeline omits the empty parts: the CRD then sets the
 // provider config, and the provider late-initializes the region.
 type address struct {
-	providerConfig, region, externalName string
+	providerConfig, region, server, externalName string
 	// id is a setting that the operator does not know, like the role of an inline policy. The provider
 	// reports it in status.atProvider.id.
 	id string
@@ -32,11 +32,11 @@ type address struct {
 
 // cloudKey returns the name under which an account stores a resource. The cloud ignores case.
 func cloudKey(externalName string, settings map[string]string) string {
-	return strings.ToLower(externalName + "." + cmp.Or(settings["region"], buckettest.DefaultRegion) + "." + settings["id"])
+	return strings.ToLower(externalName + "." + cmp.Or(settings["region"], buckettest.DefaultRegion) + "." + settings["id"] + settings["serverId"])
 }
 
 func (a address) settings() map[string]string {
-	settings := map[string]string{"region": a.region, "id": a.id}
+	settings := map[string]string{"region": a.region, "serverId": a.server, "id": a.id}
 	maps.DeleteFunc(settings, func(_, value string) bool { return value == "" })
 	return settings
 }
@@ -48,6 +48,7 @@ func addressOf(o *unstructured.Unstructured) address {
 	return address{
 		providerConfig: stringAt(o.Object, "spec", "providerConfigRef", "name"),
 		region:         stringAt(o.Object, "spec", "forProvider", "region"),
+		server:         stringAt(o.Object, "spec", "forProvider", "serverId"),
 		externalName:   cmp.Or(o.GetAnnotations()[bucket.AnnotationExternalName], o.GetName()),
 		id:             stringAt(o.Object, "spec", "forProvider", "id"),
 	}
@@ -223,6 +224,12 @@ func omitNamesake(kind schema.GroupVersionKind, a, b address) func(*model) {
 		}
 		m.expectGone(s)
 	}
+}
+
+// omitNamesakeElsewhere has a pair in two regions, and one on two servers.
+func (m *model) omitNamesakeElsewhere() {
+	omitNamesake(buckettest.BucketKind, address{region: "east"}, address{region: "west"})(m)
+	omitNamesake(buckettest.CacheKind, address{server: "blue"}, address{server: "green"})(m)
 }
 
 // omitAlias returns an operation on two objects that manage one external resource. Removing one must

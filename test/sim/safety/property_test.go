@@ -98,7 +98,7 @@ var preludes = [defaultSeeds]operation{
 	{"omit a Cache whose namesake has another ID", 1, (*model).hasDatabase, omitNamesake(buckettest.CacheKind, address{id: "a"}, address{id: "b"})},
 	{"change and omit an external name", 1, (*model).hasProtectedDatabase, (*model).changeExternalName},
 	{"omit a Cache whose namesake has its region", 1, (*model).hasDatabase, omitAlias(buckettest.CacheKind, address{region: "east"}, address{region: "East"})},
-	{"omit a Bucket whose namesake has another region", 1, (*model).hasDatabase, omitNamesake(buckettest.BucketKind, address{region: "east"}, address{region: "west"})},
+	{"omit resources whose namesakes have another region or server", 1, (*model).hasDatabase, (*model).omitNamesakeElsewhere},
 	{"omit a Cache whose namesake has a default region", 1, (*model).hasDatabase, omitNamesake(buckettest.CacheKind, address{region: "east"}, address{})},
 }
 
