@@ -154,6 +154,7 @@ func newHoldID() string {
 func (c *Composer) recordAndTrack(ctx context.Context, r *Request, failure error) error {
 	v := &r.Values
 	c.Reporter.Changes(ctx, &r.Client.XR, v)
+	c.Reporter.Orphaned(ctx, r.Client, v.Results.Orphaned)
 	if failure != nil {
 		r.Partial = true
 		return failure
@@ -183,7 +184,7 @@ func (c *Composer) pause(ctx context.Context, r *Request) report.Outcome {
 	}
 	// Users pause an XR before they set its resources to orphan.
 	r.Partial = true
-	if err := markAfter(ctx, r, nil); err != nil {
+	if err := c.markAfter(ctx, r, nil); err != nil {
 		log.FromContext(ctx).Info("Cannot mark the resources of a paused XR", "error", err.Error())
 	}
 	return c.Reporter.Paused(ctx, r.Client, c.reportInput(r, nil), &r.Memory.Report)

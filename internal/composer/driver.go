@@ -33,7 +33,6 @@ func (c *Composer) Reconcile(ctx context.Context, r *Request) (o report.Outcome)
 		err := c.sync(ctx, r)
 		o = c.report(ctx, r, err)
 	}
-	c.Reporter.Orphaned(ctx, r.Client, slices.Concat(r.marking.orphaned, r.Values.Results.Orphaned))
 	r.end(o)
 	return o
 }
@@ -41,7 +40,7 @@ func (c *Composer) Reconcile(ctx context.Context, r *Request) (o report.Outcome)
 // sync composes the XR, sets its marks whether or not that succeeds, and tracks its dependencies.
 func (c *Composer) sync(ctx context.Context, r *Request) error {
 	err := c.selectAndCompose(ctx, r)
-	err = markAfter(ctx, r, err)
+	err = c.markAfter(ctx, r, err)
 	r.Values.Plan.Warnings = append(r.Values.Plan.Warnings, r.marking.warnings...)
 	return c.recordAndTrack(ctx, r, err)
 }
@@ -108,7 +107,7 @@ func (c *Composer) attempt(ctx context.Context, r *Request) (err error) {
 		return err
 	}
 	if !r.marking.unsettled {
-		_ = mark(ctx, r, false) // markAfter tries again, and reports the error.
+		_ = c.mark(ctx, r, false) // markAfter tries again, and reports the error.
 	}
 	functions := cluster.Functions{Client: r.Client, Job: &v.Job}
 	if v.Observed.State, v.Desired, err = run.Pipeline(ctx, functions, v.Job.Revision, v.Observed.State); err != nil {

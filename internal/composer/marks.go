@@ -29,12 +29,11 @@ type marking struct {
 	// unsettled is true if a call has found one of the Labels to write, or could not read.
 	unsettled bool
 	wrote     []dependency.Write
-	orphaned  []*model.Observation
 }
 
 // mark sets the XR's model.Marks. They need no pipeline, so a paused, failing or deleting XR has them too.
 // Its failure keeps the XR from deleting anything, and from nothing else.
-func mark(ctx context.Context, r *Request, endsTeardown bool) error {
+func (c *Composer) mark(ctx context.Context, r *Request, endsTeardown bool) error {
 	v := &model.Values{Job: r.Client.XR.Job()}
 	if v.Job.IsPreview() {
 		return nil
@@ -50,11 +49,11 @@ func mark(ctx context.Context, r *Request, endsTeardown bool) error {
 		released, err = execute.Removals(ctx, r.Client, v)
 		results.Orphaned = append(results.Orphaned, released.Orphaned...)
 	}
+	c.Reporter.Orphaned(ctx, r.Client, results.Orphaned)
 	m := &r.marking
 	m.last = in
 	m.data = marks.ProtectedData
 	m.warnings = marks.Warnings
-	m.orphaned = append(m.orphaned, results.Orphaned...)
 	m.unsettled = m.unsettled || in.Err != nil || len(marks.Labels) > 0
 	m.wrote = append(m.wrote, results.Wrote...)
 	if results.CacheStale && v.Job.XR.IsDeleting() {
@@ -66,14 +65,14 @@ func mark(ctx context.Context, r *Request, endsTeardown bool) error {
 
 // markAfter calls mark at the end of a reconcile, unless that would repeat the call before the pipeline. It adds its
 // error to the failure, which may be nil.
-func markAfter(ctx context.Context, r *Request, failure error) error {
+func (c *Composer) markAfter(ctx context.Context, r *Request, failure error) error {
 	last := r.marking.last
 	isCurrent := last != nil && last.Complete && last.Err == nil && len(r.Values.Results.Wrote) == 0
 	if isCurrent || last == nil && apierrors.IsConflict(failure) { // After a conflict, the XR's policy may be outdated.
 		return failure
 	}
 	// A watch that is starting enqueues the XR, whose pipeline did not need it.
-	if err := mark(ctx, r, false); err != nil && !apierror.IsWatchStarting(err) {
+	if err := c.mark(ctx, r, false); err != nil && !apierror.IsWatchStarting(err) {
 		return errors.Join(failure, err)
 	}
 	return failure

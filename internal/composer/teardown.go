@@ -39,7 +39,7 @@ func (c *Composer) tearDown(ctx context.Context, r *Request) report.Outcome {
 	}
 	if (hasPolicy || x.Latest.HasFinalizer(v1.FinalizerComposite)) && !isFinalized {
 		r.Partial = true
-		if err := mark(ctx, r, true); err != nil {
+		if err := c.mark(ctx, r, true); err != nil {
 			return c.report(ctx, r, err)
 		}
 	}
@@ -53,7 +53,7 @@ func (c *Composer) tearDown(ctx context.Context, r *Request) report.Outcome {
 func (c *Composer) followPolicy(ctx context.Context, r *Request) (ignoredBecause string, err error) {
 	teardown, ignoredBecause := plan.TeardownOf(new(r.Client.XR.Job()))
 	if teardown != plan.ByPipeline {
-		if err := mark(ctx, r, false); err != nil {
+		if err := c.mark(ctx, r, false); err != nil {
 			r.Partial = true
 			return "", err
 		}

@@ -212,6 +212,10 @@ func TestTeamsWithTheirOwnServersAreNoCommonOwners(t *testing.T) {
 	for name, mr := range map[string]func(team string) mrFields{
 		"ProviderConfigs": func(string) mrFields { return mrFields{kind: pgDatabase, spec: ownConfig} },
 		"instances":       func(team string) mrFields { return mrFields{kind: gcpDatabase, parameters: "instance: " + team} },
+		"projects": func(team string) mrFields {
+			return mrFields{kind: gcpDatabase, parameters: "instance: main, project: " + team}
+		},
+		"unknown parents": func(team string) mrFields { return mrFields{kind: unknownKind, parameters: "clusterId: " + team} },
 		"Helm namespaces": func(string) mrFields { return mrFields{kind: helmRelease} },
 	} {
 		if haveCommonKey(ManagerOf(mr("a").in(t, "a")).Keys(Owners), IndexKeys(mr("b").in(t, "b"))) {

@@ -140,13 +140,18 @@ func IsReported(mr *unstructured.Unstructured) bool {
 
 // isUntouched reports whether an MR has no finalizer, no status and no annotation about a creation.
 func isUntouched(obj *unstructured.Unstructured) bool {
-	for key := range obj.GetAnnotations() {
+	status, _ := obj.Object["status"].(map[string]any)
+	return len(obj.GetFinalizers()) == 0 && len(status) == 0 && len(CreationAnnotations(obj)) == 0
+}
+
+// CreationAnnotations returns the keys under which a provider has recorded its attempts to create an external resource.
+func CreationAnnotations(mr *unstructured.Unstructured) (keys []string) {
+	for key := range mr.GetAnnotations() {
 		if strings.HasPrefix(key, "crossplane.io/external-create-") {
-			return false
+			keys = append(keys, key)
 		}
 	}
-	status, _ := obj.Object["status"].(map[string]any)
-	return len(obj.GetFinalizers()) == 0 && len(status) == 0
+	return keys
 }
 
 // IsObserver reports whether obj is an MR that only observes. It is false if a prune has set those

@@ -52,7 +52,7 @@ func (e *executor) guardUpdate(ctx context.Context, t *task, req apply.Request) 
 }
 
 // guardAddress repeats the plan's check, because the object may have changed since.
-func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request) (apply.Request, error) {
+func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request) (_ apply.Request, err error) {
 	req.Object = withoutEmptyExternalName(req)
 	verdict := updateOf(req).CheckAddress(e.values.Observed.ConfigDefaults)
 	dropsName := updateOf(req).DropsName()
@@ -61,6 +61,7 @@ func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request)
 	}
 	node := model.Overwrite{Resource: t.resource, Live: req.Live, Observed: t.observed}.Node()
 	class := guard.AddressClassOf(&e.values.Job, e.values.Observed.Rules, node)
+	moves := len(verdict.Refused) > 0
 	verdict = verdict.For(class)
 	if len(verdict.Refused) > 0 {
 		e.refuse(t, class, verdict.Refused)
@@ -69,9 +70,33 @@ func (e *executor) guardAddress(ctx context.Context, t *task, req apply.Request)
 	for _, c := range verdict.Ignored {
 		req.Object = without(req.Object, c.AddressPart)
 	}
+	if moves && e.values.Observed.Rules.MayProtectNamesake(req.Live) {
+		if req, err = e.forgetCreation(ctx, t, req); err != nil {
+			return req, err
+		}
+	}
 	if dropsName && class != protection.Exempt {
 		return e.keepExternalName(ctx, t, req)
 	}
+	return req, nil
+}
+
+// forgetCreation precedes an allowed change of the address. At the new one, the resource may find another XR's data.
+func (e *executor) forgetCreation(ctx context.Context, t *task, req apply.Request) (apply.Request, error) {
+	annotations := protection.CreationAnnotations(req.Live)
+	if len(annotations) == 0 || e.values.Job.IsPreview() {
+		return req, nil
+	}
+	removed := map[string]any{}
+	for _, key := range annotations {
+		removed[key] = nil
+	}
+	live := &model.Observation{Ref: t.resource.Ref, Resource: t.objects.Resource(), Object: req.Live}
+	stored, err := e.patch(ctx, model.Write{Object: live, Patch: model.MetadataPatch("annotations", removed)}, true)
+	if err != nil {
+		return req, fmt.Errorf("cannot remove the provider's record of a creation from %s, whose address changes: %w", t.resource.Ref, err)
+	}
+	req.Live = cmp.Or(stored, req.Live)
 	return req, nil
 }
 

@@ -28,12 +28,18 @@ type detailReader struct {
 
 	// tree returns the UIDs under the root XR. It reads them at most once.
 	tree func() (sets.Set[types.UID], error)
+	// isInOneNamespace reports whether the XR and all XRs above it are namespaced. It reads them at most once.
+	isInOneNamespace func() (bool, error)
 }
 
 // observeDetails sets the ConnectionDetails or the DetailsWithheld of each resource that names a connection Secret. It must
 // follow the observation of all resources, because one can control the Secret of another.
 func (o *observer) observeDetails(ctx context.Context) error {
-	r := detailReader{observer: o, tree: sync.OnceValues(func() (sets.Set[types.UID], error) { return o.readTree(ctx) })}
+	r := detailReader{
+		observer:         o,
+		tree:             sync.OnceValues(func() (sets.Set[types.UID], error) { return o.readTree(ctx) }),
+		isInOneNamespace: sync.OnceValues(func() (bool, error) { return o.hasNamespacedLineage(ctx) }),
+	}
 	for _, resource := range o.Composed {
 		if err := r.readDetails(ctx, resource); err != nil {
 			return fmt.Errorf("cannot read the connection details of resource %q: %w", resource.Name, err)
@@ -74,11 +80,13 @@ func (r detailReader) readDetails(ctx context.Context, resource *model.Observati
 func (r detailReader) objectionTo(resource *model.Observation, secret *unstructured.Unstructured) (string, error) {
 	const rename = "Name another Secret in the resource's spec.writeConnectionSecretToRef"
 	controller := controllerOf(secret)
+	if r.job.Mode == model.Crossplane || metav1.IsControlledBy(secret, resource.Object) || r.isOwn(controller) {
+		return "", nil
+	}
+	if isConfined, err := r.isInOneNamespace(); isConfined || err != nil {
+		return "", err // The owner of the root XR can read every Secret there anyway.
+	}
 	switch {
-	case r.XR.GetNamespace() != "": // Its resources name only Secrets that its owner can read anyway.
-		return "", nil
-	case r.job.Mode == model.Crossplane, metav1.IsControlledBy(secret, resource.Object), r.isOwn(controller):
-		return "", nil
 	case controller != "":
 		tree, err := r.tree()
 		if tree.Has(controller) {
@@ -101,6 +109,19 @@ func (r detailReader) objectionTo(resource *model.Observation, secret *unstructu
 // isOwn reports whether the UID is that of the XR or of one of its resources.
 func (r detailReader) isOwn(uid types.UID) bool {
 	return uid == r.XR.GetUID() || slices.ContainsFunc(r.Composed, func(o *model.Observation) bool { return o.Object.GetUID() == uid })
+}
+
+func (o *observer) hasNamespacedLineage(ctx context.Context) (bool, error) {
+	if o.XR.GetNamespace() == "" {
+		return false, nil
+	}
+	s := &surveyor{client: o.client, job: o.job}
+	ancestors := s.ancestors(ctx)
+	o.related = append(o.related, s.related...)
+	if ancestors.Err != nil {
+		return false, fmt.Errorf("cannot check whether a cluster-scoped XR is above this one: %w", ancestors.Err)
+	}
+	return !slices.ContainsFunc(ancestors.Objects, func(a *model.Observation) bool { return a.Object.GetNamespace() == "" }), nil
 }
 
 // readTree is like surveyor.underRoot, but includes the terminating objects, which control their Secrets until they are gone.

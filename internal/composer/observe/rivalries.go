@@ -76,11 +76,15 @@ func (s *markReader) contenderFor(ctx context.Context, o *model.Observation) (co
 // rivalOf returns the zero value if the resource may destroy its external resource. One that has created that yields
 // only to a certain rival, because many teams use the same names on their own servers.
 func (s *rivalSearch) rivalOf(ctx context.Context, own contender) (rival, error) {
-	found, err := s.watchAny(ctx, own, protection.Same, protection.Owners, protection.Joiners)
-	if found.Address != nil || err != nil || !own.Found {
-		return found, err
+	for _, circle := range []protection.Circle{protection.Owners, protection.Joiners} {
+		if found, err := s.watchAny(ctx, own, circle); found.Address != nil || err != nil {
+			return found, err
+		}
 	}
-	if found, err = s.watchAny(ctx, own, protection.Unknown, protection.Namesakes); found.Address != nil || err != nil {
+	if !own.Found {
+		return rival{}, nil
+	}
+	if found, err := s.watchAny(ctx, own, protection.Namesakes); found.Address != nil || err != nil {
 		return found, err
 	}
 	return s.watchAnyInOtherScope(ctx, own)
@@ -88,8 +92,8 @@ func (s *rivalSearch) rivalOf(ctx context.Context, own contender) (rival, error)
 
 // watchAny returns a rival whose name is certain, if there is one, and makes the XR depend on it. For a contender
 // that may become a suspect, it prefers one that is available.
-func (s *rivalSearch) watchAny(ctx context.Context, own contender, atLeast protection.Relation, circles ...protection.Circle) (found rival, _ error) {
-	for other, err := range s.rivals(ctx, own, atLeast, circles...) {
+func (s *rivalSearch) watchAny(ctx context.Context, own contender, circle protection.Circle) (found rival, _ error) {
+	for other, err := range s.rivals(ctx, own, circle) {
 		if err != nil {
 			return rival{}, err
 		}
@@ -139,20 +143,21 @@ func (s *rivalSearch) watchAnyInOtherScope(ctx context.Context, own contender) (
 	if own.index, isIndexed = objects.(cluster.IndexedObjects); err != nil || !isIndexed {
 		return rival{}, nil //nolint:nilerr // A kind that cannot be watched must not stop the XRs of another.
 	}
-	return s.watchAny(ctx, own, protection.Unknown, protection.Namesakes)
+	return s.watchAny(ctx, own, protection.Namesakes)
 }
 
 // exposedBy returns the resources of other XRs that lack the label which the contender causes. It leaves out each one
 // whose XR might disagree, and remove the label again.
 func (s *rivalSearch) exposedBy(ctx context.Context, own contender) (exposed []*model.Observation, _ error) {
 	own.isProtected = false
-	for other, err := range s.rivals(ctx, own, protection.Unknown, protection.Owners, protection.Importers) {
-		if err != nil {
-			return nil, err
-		}
-		yields := other.Found || own.Compare(other.Address) == protection.Same
-		if yields && !other.Presumed && protection.IsExposed(other.Object) {
-			exposed = append(exposed, other.Observation)
+	for _, circle := range []protection.Circle{protection.Owners, protection.Importers} {
+		for other, err := range s.rivals(ctx, own, circle) {
+			if err != nil {
+				return nil, err
+			}
+			if !other.Presumed && protection.IsExposed(other.Object) {
+				exposed = append(exposed, other.Observation)
+			}
 		}
 	}
 	return exposed, nil

@@ -134,7 +134,7 @@ func (s *rivalSearch) findOwner(ctx context.Context, own contender, reserved []c
 		}
 	}
 	var presumed protection.Manager
-	for other, err := range s.rivals(ctx, own, protection.Same, protection.Owners) {
+	for other, err := range s.rivals(ctx, own, protection.Owners) {
 		if err == nil {
 			err = s.watch(ctx, other.Ref)
 		}
@@ -146,13 +146,13 @@ func (s *rivalSearch) findOwner(ctx context.Context, own contender, reserved []c
 	return presumed, nil
 }
 
-// rivals yields those in the circles that are at least as alike as the Relation, if they or the contender are protected.
+// rivals yields the members of the circle, if they or the contender are protected.
 // It ends with the first error.
-func (s *rivalSearch) rivals(ctx context.Context, own contender, atLeast protection.Relation, circles ...protection.Circle) iter.Seq2[rival, error] {
+func (s *rivalSearch) rivals(ctx context.Context, own contender, circle protection.Circle) iter.Seq2[rival, error] {
 	return func(yield func(rival, error) bool) {
-		for object := range own.index.WithKeys(ctx, own.Keys(circles...), own.Object.GetUID()) {
+		for object := range own.index.WithKeys(ctx, own.Keys(circle), own.Object.GetUID()) {
 			other := rival{observationOf(model.ReferenceTo(object), own.index, object), protection.ManagerOf(object)}
-			if own.Compare(other.Address) < atLeast || !own.isProtected && !guard.ProtectsEither(s.rules, own.Observation, other.Observation) {
+			if !circle.Has(own.Address, other.Manager) || !own.isProtected && !guard.ProtectsEither(s.rules, own.Observation, other.Observation) {
 				continue
 			}
 			isRival, err := s.isOutside(ctx, object.GetUID(), controllerOf(object))
@@ -171,7 +171,7 @@ func (s *rivalSearch) rivals(ctx context.Context, own contender, atLeast protect
 // changes nothing for the rival. It must follow the discovery of a rival.
 func (s *rivalSearch) isManagedInside(ctx context.Context, own contender) bool {
 	for other := range own.index.WithKeys(ctx, own.Keys(protection.Owners), "") {
-		if s.inside.HasAny(other.GetUID(), controllerOf(other)) && own.Compare(protection.ManagerOf(other).Address) == protection.Same {
+		if s.inside.HasAny(other.GetUID(), controllerOf(other)) && protection.Owners.Has(own.Address, protection.ManagerOf(other)) {
 			return true
 		}
 	}

@@ -93,7 +93,7 @@ func (p *planner) newData() xr.ProtectedData {
 		id := model.IdentityOf(res.Ref)
 		isNew := observed[id] == nil && !referenced[id]
 		isRestored := observed[id] != nil && observed[id].Restored
-		if res.Err == nil && (isNew || isRestored) && guard.ClassOf(&p.Job, p.Observed.Rules, desiredNode(res)) == protection.Protected {
+		if res.Err == nil && !p.refusals.Block(res.Ref.Namespace) && (isNew || isRestored) && guard.ClassOf(&p.Job, p.Observed.Rules, desiredNode(res)) == protection.Protected {
 			names = append(names, xr.IDOf(res.Object).String())
 		}
 	}

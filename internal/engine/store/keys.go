@@ -14,12 +14,12 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// A KeyFunc returns the keys by which Informer.WithKeys finds an object. Only the first five count.
+// A KeyFunc returns the keys by which Informer.WithKeys finds an object. Only the first seven count.
 // In an OnDemand store, it receives only the metadata.
 type KeyFunc func(*unstructured.Unstructured) []string
 
 // keyHashes has the hashes of an object's keys, followed by zeros.
-type keyHashes [5]uint32
+type keyHashes [7]uint32
 
 const keyIndex = "key"
 

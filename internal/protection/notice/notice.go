@@ -43,14 +43,14 @@ func Orphaned(ctx context.Context, events event.Recorder, client dynamic.Interfa
 	}
 }
 
-// outlasting returns the object, or its Namespace if that is being deleted, and therefore accepts no event.
+// outlasting returns the object, or its Namespace unless that is known to accept events. A deleted one does not.
 func outlasting(ctx context.Context, client dynamic.Interface, object *corev1.ObjectReference) *corev1.ObjectReference {
 	if object.Namespace == "" {
 		return object
 	}
 	namespace, err := client.Resource(corev1.SchemeGroupVersion.WithResource("namespaces")).Get(ctx, object.Namespace, metav1.GetOptions{})
-	if err != nil || namespace.GetDeletionTimestamp() == nil {
+	if err == nil && namespace.GetDeletionTimestamp() == nil {
 		return object
 	}
-	return &corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Name: namespace.GetName(), UID: namespace.GetUID()}
+	return &corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Name: object.Namespace}
 }

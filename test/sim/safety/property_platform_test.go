@@ -24,6 +24,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -380,7 +381,7 @@ func (p *platform) secret(name string) *unstructured.Unstructured {
 }
 
 func (p *platform) writeSource(data map[string]string) {
-	p.Must(p.Client.Create(p.T.Context(), &corev1.Secret{Namespace: p.Namespace, Name: "source", StringData: data}))
+	p.Must(p.Client.Create(p.T.Context(), &corev1.Secret{Namespace: p.Namespace, Name: "source", Type: xr.SecretTypeConnection, StringData: data}))
 }
 
 func (p *platform) waitUser(user string) {

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -22,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
 // withPublishingXRs returns a fixture whose XRs publish the connection details of their resource "source".
@@ -194,4 +196,31 @@ func TestXRGetsTheDetailsThatAnObjectUnderItsRootControls(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestNestedNamespacedXRGetsNoDetailsFromOutsideItsRoot(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := withPublishingXRs(t)
+		team := framework.New(t)
+		var received atomic.Value
+		env.ServeFunction("inner", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			if password := req.GetObserved().GetResources()["source"].GetConnectionDetails()["password"]; password != nil {
+				received.Store(string(password))
+			}
+			return holdtest.Function(req)
+		})
+		inner := env.Fixture
+		inner.Kind = framework.AppKind
+		inner.Composition = installation.Composition(framework.AppKind, framework.Step(env.FunctionName("inner"), map[string]any{}))
+		inner.Composition.Name = env.Namespace + "-inner"
+		env.Create(inner.Composition)
+		env.Create(env.PlainSecret("credentials", map[string]string{"password": "of the platform"}))
+		nested := inner.Composite("nested", map[string]any{"source": namingSecret(env, "source", "credentials")})
+		startPublishingClaim(env, team, map[string]any{"nested": nested.DeepCopy().Object})
+		env.WaitReady(nested)
+		env.Reconcile(nested)
+		if password := received.Load(); password != nil {
+			t.Errorf("the function of the claim's nested XR received the password %q", password)
+		}
+	})
 }

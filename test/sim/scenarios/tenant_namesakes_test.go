@@ -297,6 +297,23 @@ func TestExemptResourceCannotMoveToAProtectedBucket(t *testing.T) {
 	})
 }
 
+func TestExemptResourceThatChangedItsNameDoesNotDestroyWhatItFound(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		const spec = "providerConfigRef: {kind: ProviderConfig, name: default}"
+		production := holdtest.NewAccess(t, framework.AppKind)
+		preview := production.Neighbor()
+		preview.Exempt()
+		production.Start(withOwnConfig(production, "default"), "db")
+		x := preview.Start(map[string]any{"db": preview.ManagedWith("own", spec)})
+		preview.Desire(x, map[string]any{"db": preview.ManagedWith("db", spec)})
+		preview.Eventually("the new name", preview.HasField(preview.Managed("db"), "db", "metadata", "annotations", v1.AnnotationExternalName))
+		preview.Settle()
+		preview.Delete(x)
+		preview.WaitManaged(0)
+		production.ExpectData("db")
+	})
+}
+
 func TestExemptXRsMayShareABucket(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		a := holdtest.NewAccess(t, framework.AppKind)

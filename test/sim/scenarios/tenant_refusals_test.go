@@ -248,3 +248,33 @@ func TestKeptSecretOfAnotherTeamStopsOnlyItsNamespace(t *testing.T) {
 		env.expectRecovery()
 	})
 }
+
+func TestRefusedClaimComesToRest(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		a := holdtest.NewAccess(t, framework.XTeamKind)
+		b := a.Neighbor()
+		a.Start(map[string]any{"db": a.Database("db")}, "db")
+		claim := b.Root(map[string]any{"db": b.Database("db")})
+		b.Create(claim)
+		b.WaitSyncError(xrOf(b, claim), managedElsewhere)
+		b.WaitAtRest()
+	})
+}
+
+func TestBlockedRotationKeepsTheSecretInUse(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := holdtest.NewAccess(t, framework.XTeamKind)
+		stack := func(secret string) map[string]any {
+			spec := fmt.Sprintf("forProvider: {tokenSecretRef: {namespace: %s, name: %s}}", env.Namespace, secret)
+			return map[string]any{"db": env.ManagedWith("db", spec), secret: env.ComposedSecret(secret)}
+		}
+		claim := env.Start(stack("old"), "db")
+		old := env.Secrets("old")
+		env.Create(env.PlainSecret("new", map[string]string{"password": "by hand"}))
+		env.Settle()
+		env.Desire(claim, stack("new"))
+		env.WaitSyncError(xrOf(env, claim), "already exists")
+		env.WaitAtRest()
+		env.ExpectPasswords(old...)
+	})
+}
