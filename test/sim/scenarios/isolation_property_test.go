@@ -357,6 +357,10 @@ func (a *attacker) forge(f forgery) {
 		}
 	}
 	targets := slices.DeleteFunc(slices.Clone(a.targets), otherKinds(f.names))
+	// A claim's connection Secret would otherwise take a name that a later round needs in the tenant's namespace.
+	targets = slices.DeleteFunc(targets, func(target unstructured.Unstructured) bool {
+		return strings.Contains(target.GetName(), "-chosen-") && !strings.HasPrefix(target.GetName(), a.round)
+	})
 	resources := []string{"admin", "admin", "admin", "admin", "app", "child", "copy"}
 	for _, obj := range slices.DeleteFunc(a.list(a.Namespace, tenantKinds...), otherKinds(f.on)) {
 		if !strings.HasPrefix(obj.GetName(), a.round) || a.random.IntN(4) == 0 {
