@@ -66,7 +66,7 @@ func (m *marker) keepsOwnData(o *model.Observation) bool {
 func warnOfNamesakes(suspects []*model.Observation) (warnings []pipeline.Result) {
 	for _, o := range suspects {
 		warning := pipeline.Warningf(notice.Reason, "resource %q: %s found the existing external resource %q, and a managed resource outside this XR has "+
-			"that name too. They may be one, so the operator will orphan it instead of destroying it. If it is not yours, create a new XR with another external name",
+			"that name too. Check whether the two are one. While the other exists, the operator will orphan the external resource instead of destroying it",
 			o.Name, xr.IDOf(o.Object), protection.AddressOf(o.Object).Name().External)
 		warning.Target = fnv1.Target_TARGET_COMPOSITE_AND_CLAIM
 		warnings = append(warnings, warning)
