@@ -526,6 +526,14 @@ func TestOrphaningRescuesAPausedXRThatIsBeingDeleted(t *testing.T) {
 	env.expectDeletedWithDataKept()
 }
 
+func TestOrphaningAcceptsAnXRThatWasRestoredWithoutItsManagedFields(t *testing.T) {
+	env := &wholeEnv{pruneEnv: newPruneEnv(t)}
+	env.start(env.app("shop", env.database(buckettest.BucketKind, buckettest.LoginKind, "shop")))
+	env.MergePatch(env.root, `{"metadata":{"managedFields":[{}]}}`)
+	env.run(orphanAll+"--yes app/shop", 0, "destroys 0")
+	env.expectDeletedWithDataKept()
+}
+
 func TestOrphaningRefusesAnXRThatHasLostItsReferences(t *testing.T) {
 	env := &wholeEnv{pruneEnv: newPruneEnv(t)}
 	env.start(env.app("shop", env.database(buckettest.BucketKind, buckettest.LoginKind, "shop")))

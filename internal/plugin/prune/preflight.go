@@ -89,6 +89,8 @@ func (n *node) checkReconciled() error {
 		return fmt.Errorf("%s has no Healthy condition, so Crosswatch does not reconcile it: if Crossplane does, orphan its resources by hand", n)
 	case n.HasFinalizer(v1.FinalizerClaim), len(x.ResourceRefs())+x.Records().ProtectedData.Count == 0:
 		return nil
+	case x.Condition(commonv1.TypeReady).ObservedGeneration == x.GetGeneration():
+		return nil // The pipeline has confirmed these references. After a restore, the operator has had no reason to apply them.
 	case !x.ResourceRefsAppliedBy(v1.CompositeFieldManager):
 		return fmt.Errorf("the resourceRefs of %s may be incomplete, as after kubectl replace: let its pipeline succeed once, or delete it with --cascade=orphan", n)
 	}
