@@ -19,8 +19,9 @@ import (
 type Circle string
 
 const (
-	// Owners have the Same address, and do not only join a container. Joiners do.
-	Owners  Circle = "owners"
+	// Owners have the Same address, and do not only join a container.
+	Owners Circle = "owners"
+	// Joiners have the Same address, which is that of a container that they cannot delete.
 	Joiners Circle = "joiners"
 	// Namesakes have an address that is not Different.
 	Namesakes Circle = "namesakes"

@@ -86,6 +86,9 @@ func detachPatch(owner string, labels map[string]any) map[string]any {
 	return map[string]any{"metadata": map[string]any{"ownerReferences": nil, "labels": labels, "annotations": annotations}}
 }
 
+// ReasonPolicyIgnored is the reason of every event about a deletion that bypasses a policy, as KeepPatch makes it do.
+const ReasonPolicyIgnored = "DeletionPolicyIgnored"
+
 // IsKept reports whether the object is a Secret that is detached, or an MR that is set to orphan, when its owners
 // are deleted.
 func IsKept(obj *unstructured.Unstructured) bool {

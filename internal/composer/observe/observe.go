@@ -183,7 +183,7 @@ func (o *observer) observeOne(ctx context.Context, ref dependency.Reference) err
 	if o.foundOnly {
 		return nil
 	}
-	return o.add(ctx, found)
+	return o.add(found)
 }
 
 func (o *observer) addFound(found *model.Observation) {
@@ -197,7 +197,7 @@ func (o *observer) addFound(found *model.Observation) {
 }
 
 // add adds an object to the state that functions receive, if it is the XR's.
-func (o *observer) add(ctx context.Context, found *model.Observation) error {
+func (o *observer) add(found *model.Observation) error {
 	existing := o.client.Existing(&o.State, found.Ref, found.Resource, found.Object)
 	switch err := existing.CheckProof("remove it from resourceRefs"); {
 	case err != nil && o.XR.IsDeleting():

@@ -13,7 +13,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
-	"github.com/crosswatch-io/crosswatch/internal/protection/notice"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -65,7 +64,7 @@ func (m *marker) keepsOwnData(o *model.Observation) bool {
 
 func warnOfNamesakes(suspects []*model.Observation) (warnings []pipeline.Result) {
 	for _, o := range suspects {
-		warning := pipeline.Warningf(notice.Reason, "resource %q: %s found the existing external resource %q, and a managed resource outside this XR has "+
+		warning := pipeline.Warningf(protection.ReasonPolicyIgnored, "resource %q: %s found the existing external resource %q, and a managed resource outside this XR has "+
 			"that name too. Check whether the two are one. While the other exists, the operator will orphan the external resource instead of destroying it",
 			o.Name, xr.IDOf(o.Object), protection.AddressOf(o.Object).Name().External)
 		warning.Target = fnv1.Target_TARGET_COMPOSITE_AND_CLAIM

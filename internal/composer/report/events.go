@@ -34,7 +34,7 @@ const (
 	ReasonResourceAdopted       = "ResourceAdopted"
 	ReasonSecretCopied          = "SecretCopied"
 	ReasonExternalNameChanged   = "ExternalNameChanged"
-	ReasonDeletionPolicyIgnored = notice.Reason
+	ReasonDeletionPolicyIgnored = protection.ReasonPolicyIgnored
 )
 
 const actionCompose = "Compose"

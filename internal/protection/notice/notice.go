@@ -19,9 +19,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// Reason is that of every event about a deletion that bypasses a policy.
-const Reason = "DeletionPolicyIgnored"
-
 // Orphaned records that the operator has set an MR of the XR to orphan. The other MR may be another tenant's, so
 // the event does not name it.
 func Orphaned(ctx context.Context, events event.Recorder, client dynamic.Interface, x xr.XR, mr *unstructured.Unstructured) {
@@ -39,7 +36,7 @@ func Orphaned(ctx context.Context, events event.Recorder, client dynamic.Interfa
 		readers = append(readers, &corev1.ObjectReference{APIVersion: apiVersion, Kind: kind.Kind, Namespace: claim.Namespace, Name: claim.Name})
 	}
 	for _, regarding := range readers {
-		event.Record(events, outlasting(ctx, client, regarding), corev1.EventTypeWarning, Reason, "Orphan", note)
+		event.Record(events, outlasting(ctx, client, regarding), corev1.EventTypeWarning, protection.ReasonPolicyIgnored, "Orphan", note)
 	}
 }
 
