@@ -64,7 +64,9 @@ func (r *scaleRun) measureServersOf(ctx context.Context, b build) error {
 		peak, peakErr := op.peakMemory()
 		r.figure(b, "servers_cpu", cpu.Seconds(), "s")
 		r.figure(b, "servers_memory_peak", peak, "MiB")
-		return errors.Join(cpuErr, peakErr)
+		memory, sampleErr := op.sampleMemory(ctx, "servers")
+		r.figure(b, "servers_live_heap", memory.liveHeap, "MiB")
+		return errors.Join(cpuErr, peakErr, sampleErr)
 	})
 }
 
@@ -106,7 +108,7 @@ type providerWrite struct {
 // providerWrites has those before and after the creation of a database.
 var providerWrites = [][]providerWrite{
 	{
-		{patch: `{"metadata":{"finalizers":["finalizer.managedresource.crossplane.io"]}}`},
+		{patch: `{"metadata":{"finalizers":["example.org/provider"]}}`},
 		{patch: `{"metadata":{"annotations":{"crossplane.io/external-create-pending":"2000-01-01T00:00:00Z"}}}`, isCreation: true},
 	},
 	{
