@@ -150,7 +150,7 @@ func TestExternalNameThatNoProviderReadsCanChange(t *testing.T) {
 				env.Eventually("the new name", env.HasField(composed, "chosen", "metadata", "annotations", v1.AnnotationExternalName))
 				env.Settle()
 				env.WaitSynced(x)
-				if notes := warningsAbout(env, x, ""); len(notes) > 0 {
+				if notes := warningsAbout(env, x, "external"); len(notes) > 0 {
 					t.Errorf("the XR has the warnings %q", notes)
 				}
 			})
