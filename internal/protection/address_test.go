@@ -173,6 +173,7 @@ func TestManagersAndTheirCircles(t *testing.T) {
 		"is being destroyed":     {mrFields{metadata: deleting}, "owners namesakes"},
 		"is being orphaned":      {mrFields{metadata: deleting, spec: orphanPolicies}, ""},
 		"is about to create":     {mrFields{metadata: composed + ", crossplane.io/external-create-pending: t}"}, "owners namesakes"},
+		"is creating":            {mrFields{metadata: composed + ", crossplane.io/external-create-pending: t}", status: creating}, "owners namesakes"},
 		"has created":            {mrFields{metadata: composed + ", crossplane.io/external-create-succeeded: t}", status: ready}, "owners namesakes"},
 		"has only failed":        {mrFields{metadata: composed + ", crossplane.io/external-create-failed: t}", status: creating}, ""},
 		"found after a failure":  {mrFields{metadata: composed + ", crossplane.io/external-create-failed: t}", status: ready}, "found owners namesakes importers"},

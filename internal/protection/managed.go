@@ -133,9 +133,10 @@ func hasFound(mr *unstructured.Unstructured) bool {
 	return len(mr.GetFinalizers()) > 0 && !hasCreated(mr) && !isCreating && !wasNeverCreated(mr)
 }
 
-// IsReported is true once the provider of an MR has reported on the external resource.
+// IsReported is true once the provider of an MR has reported on an external resource that exists. Until then, it may
+// be creating one, or may yet report an ID.
 func IsReported(mr *unstructured.Unstructured) bool {
-	return xr.Of(mr).HasCondition(commonv1.TypeReady)
+	return xr.Of(mr).HasCondition(commonv1.TypeReady) && xr.Of(mr).Condition(commonv1.TypeReady).Reason != commonv1.ReasonCreating
 }
 
 // isUntouched reports whether an MR has no finalizer, no status and no annotation about a creation.

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
@@ -47,7 +46,7 @@ func (s *markReader) readRivalry(ctx context.Context, search *rivalSearch, o *mo
 		}
 		relation := own.Compare(other.Address)
 		s.out.Rivals[o.Object.GetUID()] = relation
-		if relation == protection.Unknown && protection.IsReported(o.Object) && isAvailable(other) {
+		if relation == protection.Unknown && protection.IsReported(o.Object) && protection.IsReported(other.Object) {
 			s.out.Suspects = append(s.out.Suspects, o)
 		}
 	}
@@ -91,7 +90,7 @@ func (s *rivalSearch) rivalOf(ctx context.Context, own contender) (rival, error)
 }
 
 // watchAny returns a rival whose name is certain, if there is one, and makes the XR depend on it. For a contender
-// that may become a suspect, it prefers one that is available.
+// that may become a suspect, it prefers one whose provider has reported too.
 func (s *rivalSearch) watchAny(ctx context.Context, own contender, circle protection.Circle) (found rival, _ error) {
 	for other, err := range s.rivals(ctx, own, circle) {
 		if err != nil {
@@ -101,7 +100,7 @@ func (s *rivalSearch) watchAny(ctx context.Context, own contender, circle protec
 			continue
 		}
 		found = other
-		if isAvailable(other) || !protection.IsReported(own.Object) {
+		if protection.IsReported(other.Object) || !protection.IsReported(own.Object) {
 			break
 		}
 	}
@@ -109,11 +108,6 @@ func (s *rivalSearch) watchAny(ctx context.Context, own contender, circle protec
 		return found, nil
 	}
 	return found, s.watch(ctx, found.Ref)
-}
-
-// isAvailable is false while the provider may yet report an ID that tells the rival apart.
-func isAvailable(r rival) bool {
-	return protection.IsReported(r.Object) && xr.Of(r.Object).Condition(commonv1.TypeReady).Reason != commonv1.ReasonCreating
 }
 
 // watchAnyInOtherScope looks for a namesake among the cluster-scoped counterparts of a namespaced resource, or the
@@ -139,10 +133,11 @@ func (s *rivalSearch) watchAnyInOtherScope(ctx context.Context, own contender) (
 	if apierror.IsWatchStarting(err) {
 		return rival{}, err
 	}
-	var isIndexed bool
-	if own.index, isIndexed = objects.(cluster.IndexedObjects); err != nil || !isIndexed {
+	index, isIndexed := objects.(cluster.IndexedObjects)
+	if err != nil || !isIndexed {
 		return rival{}, nil //nolint:nilerr // A kind that cannot be watched must not stop the XRs of another.
 	}
+	own.index = index
 	return s.watchAny(ctx, own, protection.Namesakes)
 }
 
