@@ -15,7 +15,7 @@ import (
 const (
 	// LabelKeptFor marks a Secret that must outlast its owners, because it may have the password of an external
 	// resource that stays. Its value is KeptPermanently, or the UID of the one managed resource that can remove it.
-	// With its own UID, it marks a managed resource whose external resource is also managed outside its root XR.
+	// With its own UID, it marks a managed resource whose external resource may also be managed outside its root XR.
 	LabelKeptFor = "crosswatch.io/kept-for"
 	// KeptPermanently is the value of a LabelKeptFor that nothing removes.
 	KeptPermanently types.UID = "permanent"
