@@ -7,6 +7,7 @@ package plugin
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -20,6 +21,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -89,6 +91,7 @@ func TestRefactoringGuide(t *testing.T) {
 		"Remove a resource and keep its data": (*recipe).removeResource,
 		"Offboard a person who owns a Schema": (*recipe).offboard,
 		"Move a resource into a nested XR":    (*recipe).nestResource,
+		"Import an external resource":         (*recipe).importResource,
 		"Rename an XR or claim":               (*recipe).renameXR,
 		"Move a claim to a namespaced XR":     (*recipe).replaceClaim,
 		"Rename an XRD field":                 (*recipe).renameField,
@@ -213,6 +216,23 @@ func (r *recipe) renameResource() {
 	r.Eventually("the new revision", r.Uses(r.Revision()))
 	r.ExpectKept("database")
 	check()
+}
+
+func (r *recipe) importResource() {
+	r.HasLogins = false
+	r.ExternalName = "legacy"
+	r.Provider.Create(r.ExternalName, nil)
+	r.Provider.Write(r.ExternalName, "rows")
+	r.next()
+	r.Create(r.Composition(movetest.Bucket("db", r.ExternalName), ""))
+	r.Create(r.XR)
+	bucket := r.WaitBuckets(1)[0]
+	r.WaitReady(bucket)
+	r.Eventually("the Bucket to take the Secret", func() (bool, string) {
+		secret := r.Get(r.PlainSecret("connection", nil))
+		return metav1.IsControlledBy(secret, bucket), fmt.Sprint(secret.GetOwnerReferences())
+	})
+	r.Eventually("the same password", r.HasField(r.PlainSecret("connection", nil), base64.StdEncoding.EncodeToString([]byte("PASSWORD")), "data", "password"))
 }
 
 func (r *recipe) recoverMove() {
