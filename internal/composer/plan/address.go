@@ -4,6 +4,8 @@
 package plan
 
 import (
+	"cmp"
+
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
@@ -39,6 +41,16 @@ func (p *planner) checkAddresses(updates []model.Overwrite) (a addresses) {
 		}
 	}
 	return a
+}
+
+// holdBesideChangedAddress holds the deletions where a changed address blocks the applies, because the same mistake
+// may have omitted those resources.
+func (p *planner) holdBesideChangedAddress(candidates []model.Candidate, undesired []*model.Observation) {
+	for i, o := range undesired {
+		if p.misaddressed.Block(o.Ref.Namespace) {
+			candidates[i].Incomplete = cmp.Or(candidates[i].Incomplete, "the pipeline also changes the address of a resource, which may be a mistake. The XR's Synced condition has the cause")
+		}
+	}
 }
 
 // mayWrite is false for an object that the XR may not write, whose address it must not disclose.

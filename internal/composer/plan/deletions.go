@@ -36,6 +36,7 @@ func (o *omission) top() *model.Observation { return o.nodes[0].Observation }
 func (p *planner) decideDeletions(undesired []*model.Observation) (*model.Deletions, []omission) {
 	d := &model.Deletions{Facts: p.gatherFacts(undesired), Undesired: p.Delete, Nested: p.nestedWithHolds()}
 	p.holdForWithheldDetails(d.Facts.Candidates)
+	p.holdBesideChangedAddress(d.Facts.Candidates, undesired)
 	if p.Job.IsPreview() { // A preview decides as if the grace period had passed, and all watches were current.
 		d.Decision = hold.Decide(d.Facts)
 		d.SuggestedMoves = identity.SuggestMoves(p.Desired.Draft, p.Match)

@@ -45,7 +45,8 @@ type planner struct {
 	surroundings *model.Surroundings
 	wait         waiting
 	secrets      secretFacts
-	refusals     model.Refusals
+	// misaddressed has those of the refusals that are about a changed address.
+	refusals, misaddressed model.Refusals
 	// replaced has the cause of the hold of each object whose successor cannot be created yet.
 	replaced map[types.UID]string
 }
@@ -74,6 +75,7 @@ func Make(in Input) (model.Plan, error) {
 	if err := guard.Confine(in.Job.XR, checked.refusals...); err != nil {
 		return model.Plan{Memory: in.Memory}, err
 	}
+	p.misaddressed = checked.refusals
 	p.refusals = slices.Concat(checked.refusals, in.Observed.Refusals, match.Unmatched)
 	updates = slices.DeleteFunc(updates, func(u model.Overwrite) bool { return p.refusals.Block(u.Ref.Namespace) })
 	undesired := p.undesired()
