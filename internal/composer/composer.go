@@ -171,9 +171,14 @@ func (c *Composer) reportInput(r *Request, failure error) report.Input {
 	if r.marking.last == nil {
 		data = r.Client.XR.Latest.Records().ProtectedData
 	}
-	return report.Input{
+	in := report.Input{
 		Values: &r.Values, Failure: failure, Unreadable: r.Unreadable != nil, Responsive: r.Responsive, ProtectedData: data, Now: c.Clock.Now(),
+		TeamWarnings: r.marking.warnings,
 	}
+	if len(in.TeamWarnings) > 0 && r.Client.XR.Latest.GetNamespace() == "" { // A tenant can give its own XR any owner.
+		in.Lineage = r.Engine.Lineage()
+	}
+	return in
 }
 
 func (c *Composer) pause(ctx context.Context, r *Request) report.Outcome {

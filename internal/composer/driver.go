@@ -40,9 +40,7 @@ func (c *Composer) Reconcile(ctx context.Context, r *Request) (o report.Outcome)
 // sync composes the XR, sets its marks whether or not that succeeds, and tracks its dependencies.
 func (c *Composer) sync(ctx context.Context, r *Request) error {
 	err := c.selectAndCompose(ctx, r)
-	err = c.markAfter(ctx, r, err)
-	r.Values.Plan.Warnings = append(r.Values.Plan.Warnings, r.marking.warnings...)
-	return c.recordAndTrack(ctx, r, err)
+	return c.recordAndTrack(ctx, r, c.markAfter(ctx, r, err))
 }
 
 // selectAndCompose selects the XR's revision, stores the selection, and composes the XR.

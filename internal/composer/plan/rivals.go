@@ -8,7 +8,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -67,7 +66,6 @@ func warnOfNamesakes(suspects []*model.Observation) (warnings []pipeline.Result)
 		warning := pipeline.Warningf(protection.ReasonPolicyIgnored, "resource %q: %s found the existing external resource %q, and a managed resource outside this XR has "+
 			"that name too. Check whether the two are one. While the other exists, the operator will orphan the external resource instead of destroying it",
 			o.Name, xr.IDOf(o.Object), protection.AddressOf(o.Object).Name().External)
-		warning.Target = fnv1.Target_TARGET_COMPOSITE_AND_CLAIM
 		warnings = append(warnings, warning)
 	}
 	return warnings

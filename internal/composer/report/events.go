@@ -13,6 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -108,14 +109,16 @@ func (w *writer) recordEvents(o Outcome, d draft) {
 	last := w.memory.results
 	isQuiet := last == nil && x.Before.HasCondition(commonv1.TypeSynced) && !w.changed
 	w.memory.results = map[uint64]struct{}{}
-	for _, result := range slices.Concat(w.Messages(), ignoredInputs(x.Before, w.Values)) {
+	for _, result := range slices.Concat(w.Messages(), ignoredInputs(x.Before, w.Values), w.TeamWarnings) {
 		hash := hashOf(result)
 		_, old := last[hash]
 		_, again := w.memory.results[hash]
 		w.memory.results[hash] = struct{}{}
 		if !old && !again && !isQuiet {
 			w.event(x, result.EventType(), result.Reason, result.Note())
-			w.recordClaimEvent(result)
+			for _, claim := range w.claimsFor(result) {
+				event.Record(w.Events, claim, result.EventType(), result.Reason, actionCompose, result.Message)
+			}
 		}
 	}
 	if o.IsReported() && !isQuiet {
@@ -161,15 +164,19 @@ func hashOf(r pipeline.Result) uint64 {
 	return h.Sum64()
 }
 
-// recordClaimEvent records a result on the XR's claim, if the result targets it.
-func (w *writer) recordClaimEvent(result pipeline.Result) {
+// claimsFor returns the claims that get the event of a result too.
+func (w *writer) claimsFor(result pipeline.Result) (claims []*unstructured.Unstructured) {
+	if slices.Contains(w.TeamWarnings, result) {
+		return slices.DeleteFunc(slices.Clone(w.Lineage), xr.IsComposite)
+	}
 	_, key := w.client.XR.Latest.ClaimRef()
 	if result.Target != fnv1.Target_TARGET_COMPOSITE_AND_CLAIM || key.Name == "" {
-		return
+		return nil
 	}
 	if claim := w.Claim(key); claim != nil {
-		event.Record(w.Events, claim, result.EventType(), result.Reason, actionCompose, result.Message)
+		claims = append(claims, claim)
 	}
+	return claims
 }
 
 // recordConditionEvents records an event for each condition that this reconcile changed.

@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/hold"
 	"github.com/crosswatch-io/crosswatch/internal/composer/identity"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/textlimit"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -59,7 +60,10 @@ type Input struct {
 	// Responsive is the condition of the XR's circuit breaker.
 	Responsive    commonv1.Condition
 	ProtectedData xr.ProtectedData
-	Now           time.Time
+	// TeamWarnings are also recorded for the claims in Lineage, because a team cannot read the events of a cluster-scoped XR.
+	TeamWarnings []pipeline.Result
+	Lineage      []*unstructured.Unstructured
+	Now          time.Time
 }
 
 // Memory is what one report passes to the next. Losing it affects only events and timing.

@@ -136,6 +136,20 @@ func TestTeamThatFoundTheBucketOfAnotherDoesNotDestroyIt(t *testing.T) {
 	}
 }
 
+func TestClaimLearnsThatItsNestedXRHasFoundTheBucketOfAnother(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		a := holdtest.NewAccess(t, framework.XTeamKind)
+		b := a.Neighbor()
+		a.Start(withOwnConfig(a, "default"), "db")
+		claim := b.Start(b.Nest(map[string]any{}, b.Namespace, withOwnConfig(b, "default")))
+		waitWarning(b, a, claim, foundWarning)
+
+		b.Must(b.DeleteConfirmed(claim))
+		b.WaitManaged(0)
+		a.ExpectData("db")
+	})
+}
+
 func TestFoundBucketStaysAcrossARestart(t *testing.T) {
 	label.Mark(t, label.Long)
 	for name, manifest := range map[string]func(holdtest.Access) map[string]any{
