@@ -5,6 +5,7 @@
 package notice
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -14,6 +15,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/event"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -30,24 +32,33 @@ func Orphaned(ctx context.Context, events event.Recorder, client dynamic.Interfa
 		"To destroy that, make sure that nobody else uses it, and delete it with the tools of its server, cloud or cluster.",
 		xr.IDOf(mr), xr.IDOf(x.Unstructured), protection.AddressOf(mr).Name().External, cause)
 	log.FromContext(ctx).Info("Set a managed resource to orphan", "object", xr.IDOf(mr).String(), "cause", cause)
-	readers := []*corev1.ObjectReference{{APIVersion: x.GetAPIVersion(), Kind: x.GetKind(), Namespace: x.GetNamespace(), Name: x.GetName(), UID: x.GetUID()}}
-	if kind, claim := x.ClaimRef(); claim.Name != "" {
-		apiVersion, _, _ := unstructured.NestedString(x.Object, "spec", "claimRef", "apiVersion")
-		readers = append(readers, &corev1.ObjectReference{APIVersion: apiVersion, Kind: kind.Kind, Namespace: claim.Namespace, Name: claim.Name})
+	team := cmp.Or(x.GetNamespace(), mr.GetLabels()[v1.LabelClaimNamespace])
+	isClosed := team != "" && !acceptsEvents(ctx, client, team)
+	record := func(regarding *corev1.ObjectReference) {
+		event.Record(events, regarding, corev1.EventTypeWarning, protection.ReasonPolicyIgnored, "Orphan", note)
 	}
-	for _, regarding := range readers {
-		event.Record(events, outlasting(ctx, client, regarding), corev1.EventTypeWarning, protection.ReasonPolicyIgnored, "Orphan", note)
+	if isClosed {
+		record(&corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Name: team})
+	}
+	for _, regarding := range referencesTo(x) {
+		if !isClosed || regarding.Namespace == "" {
+			record(regarding)
+		}
 	}
 }
 
-// outlasting returns the object, or its Namespace unless that is known to accept events. A deleted one does not.
-func outlasting(ctx context.Context, client dynamic.Interface, object *corev1.ObjectReference) *corev1.ObjectReference {
-	if object.Namespace == "" {
-		return object
+// referencesTo returns the XR and its claim, if it has one.
+func referencesTo(x xr.XR) []*corev1.ObjectReference {
+	all := []*corev1.ObjectReference{{APIVersion: x.GetAPIVersion(), Kind: x.GetKind(), Namespace: x.GetNamespace(), Name: x.GetName(), UID: x.GetUID()}}
+	if kind, claim := x.ClaimRef(); claim.Name != "" {
+		apiVersion, _, _ := unstructured.NestedString(x.Object, "spec", "claimRef", "apiVersion")
+		all = append(all, &corev1.ObjectReference{APIVersion: apiVersion, Kind: kind.Kind, Namespace: claim.Namespace, Name: claim.Name})
 	}
-	namespace, err := client.Resource(corev1.SchemeGroupVersion.WithResource("namespaces")).Get(ctx, object.Namespace, metav1.GetOptions{})
-	if err == nil && namespace.GetDeletionTimestamp() == nil {
-		return object
-	}
-	return &corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Name: object.Namespace}
+	return all
+}
+
+// acceptsEvents is false for a namespace that is being deleted, or cannot be read.
+func acceptsEvents(ctx context.Context, client dynamic.Interface, name string) bool {
+	namespace, err := client.Resource(corev1.SchemeGroupVersion.WithResource("namespaces")).Get(ctx, name, metav1.GetOptions{})
+	return err == nil && namespace.GetDeletionTimestamp() == nil
 }
